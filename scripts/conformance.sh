@@ -159,6 +159,13 @@ run_amalgam8() {
     play_profile amalgam8 fastttl --lease-default 2s --lease-min 1s --lease-max 4s
     play_catalogs
     play_certificates
+    check 'a PEM file with several keys is read' read_several_keys
+}
+
+# Only an optimised build frees a buffer early enough to show a pointer that outlives it.
+read_several_keys() {
+    for _ in 1 2 3; do openssl genpkey -algorithm ed25519 | openssl pkey -pubout; done >"$work/keys.pem"
+    "$REGDNS" check-config --forward off --auth jwt --jwt-key-file "$work/keys.pem" >/dev/null
 }
 
 # What a Eureka elsewhere and a cluster of Kubernetes have.

@@ -46,12 +46,14 @@ package struct SecretOctets: Hashable, Sendable {
     @unsafe func withBytes<Result, Failure: Error>(
         _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result
     ) throws(Failure) -> Result {
-        try unsafe body(UnsafeRawBufferPointer(storage.octets))
+        defer { withExtendedLifetime(storage) {} }
+        return try unsafe body(UnsafeRawBufferPointer(storage.octets))
     }
 
     package static func == (one: SecretOctets, other: SecretOctets) -> Bool {
-        let (one, other) = unsafe (one.storage.octets, other.storage.octets)
-        return unsafe one.count == other.count && CRYPTO_memcmp(one.baseAddress, other.baseAddress, one.count) == 0
+        defer { withExtendedLifetime((one.storage, other.storage)) {} }
+        let (left, right) = unsafe (one.storage.octets, other.storage.octets)
+        return unsafe left.count == right.count && CRYPTO_memcmp(left.baseAddress, right.baseAddress, left.count) == 0
     }
 
     package func hash(into hasher: inout Hasher) {

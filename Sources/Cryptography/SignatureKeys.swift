@@ -21,9 +21,13 @@ package struct PublicKey: Sendable {
     /// From a text with `-----BEGIN PUBLIC KEY-----`.
     package init(pem: [UInt8]) throws(CryptographyError) {
         ERR_clear_error()
-        let text = unsafe pem.withUnsafeBytes { unsafe BIO_new_mem_buf($0.baseAddress, Int32(clamping: $0.count)) }
-        defer { unsafe BIO_free(text) }
-        try self.init(unsafe KeyHandle(owning: PEM_read_bio_PUBKEY(text, nil, copenssl_no_password, nil)))
+        // SAFETY: a memory BIO borrows its buffer, so it must not outlive the closure.
+        let key = unsafe pem.withUnsafeBytes { pem in
+            let source = unsafe BIO_new_mem_buf(pem.baseAddress, Int32(clamping: pem.count))
+            defer { unsafe BIO_free(source) }
+            return unsafe source.flatMap { unsafe PEM_read_bio_PUBKEY($0, nil, copenssl_no_password, nil) }
+        }
+        try self.init(unsafe KeyHandle(owning: key))
     }
 
     /// The length of RSA's modulus, or of the curve's numbers.
