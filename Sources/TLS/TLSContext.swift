@@ -84,6 +84,8 @@ import NIOCore
             return
         }
         let store = unsafe SSL_CTX_get_cert_store(pointer)
+        // Every certificate of the CA bundle is a trust anchor, even an intermediate one, as in Go and curl.
+        unsafe X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN))
         for authority in authorities {
             guard unsafe X509_STORE_add_cert(store, authority.pointer) == 1 else { throw Self.error(.authorities) }
             if !side.isClient { unsafe SSL_CTX_add_client_CA(pointer, authority.pointer) }

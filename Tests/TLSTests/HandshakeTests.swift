@@ -94,6 +94,24 @@ struct HandshakeTests {
         #expect(strange.server.end.faults == ["the client does not know the authority of our certificate"])
     }
 
+    @Test("an intermediate CA is a trust anchor on both sides, and its siblings are not")
+    func intermediateAuthority() async throws {
+        let files = try await TestCertificates.shared
+        let own = try await TestAuthority("Cluster", issuer: files.authority)
+        let sibling = try await TestAuthority("Sibling", issuer: files.authority)
+        let good = try files.parts(try await own.issue("good", names: "DNS:server.test"), trusting: own)
+        let other = try files.parts(try await sibling.issue("other", names: "DNS:server.test"), trusting: own)
+        func failures(client: TLSParts, server: TLSParts) throws -> [String] {
+            let pair = try TLSPair(
+                ClientTLS(client, protocols: []), ServerTLS(server, protocols: [], clients: .required))
+            try pair.move()
+            return pair.client.end.faults + pair.server.end.faults
+        }
+        #expect(try failures(client: good, server: good) == [])
+        #expect(try failures(client: good, server: other).contains { $0.contains("not trusted") })
+        #expect(try failures(client: other, server: good).contains { $0.contains("not trusted") })
+    }
+
     private enum Shown: String, CaseIterable {
         case none, good, strange, expired
     }

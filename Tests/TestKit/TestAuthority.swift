@@ -16,13 +16,15 @@ package final class TestAuthority: Sendable {
     private let folder: String
     private let name: String
 
-    package init(_ name: String = "Test Authority") async throws {
+    /// - Parameter issuer: makes this an intermediate CA; nil for a self-signed root.
+    package init(_ name: String = "Test Authority", issuer: TestAuthority? = nil) async throws {
         self.name = name
         let url = FileManager.default.temporaryDirectory.appending(path: "regdns-authority-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: url, withIntermediateDirectories: true)
         folder = url.path
+        let signing = issuer.map { ["-CA", $0.certificate, "-CAkey", $0.path("ca.key")] } ?? []
         try await openssl(
-            ["req", "-x509"] + Self.newKey + [
+            ["req", "-x509"] + Self.newKey + signing + [
                 "-keyout", path("ca.key"), "-out", certificate, "-subj", "/CN=\(name)", "-days", "30",
             ])
     }
