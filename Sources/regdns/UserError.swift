@@ -54,6 +54,8 @@ extension UserError {
                     + flag
             } else if says("cannot assign", "no such address", "no interface") {
                 "choose an address of this machine with \(flag)"
+            } else if says("invalid argument"), address.hasPrefix("[fe80:"), !address.contains("%") {
+                "a link-local address needs its interface, as in \(flag) '[fe80::1%eth0]:PORT'"
             } else {
                 "stop what uses it, or choose another address with \(flag)"
             }

@@ -1,5 +1,6 @@
 import Foundation
 import Memberlist
+import NIOCore
 import RegdnsTestKit
 import Replication
 import Testing
@@ -29,6 +30,17 @@ struct GossipSettingsTests {
         } catch {
             return "\(error)"
         }
+    }
+
+    @Test("Listeners keep the zone of a link-local address, and gossip rejects it")
+    func addressZones() throws {
+        let listener = try #require(try settings(["dns": ["[fe80::1%lo]:53"]]).dns.first)
+        #expect("\(listener)" == "[fe80::1%lo]:53")
+        #expect(listener.socketAddress == (try SocketAddress(ipAddress: "fe80::1%1", port: 53)))
+        #expect(failure(["dns": ["[fe80::1%missing0]:53"]])?.contains("missing0") == true)
+        #expect(failure(["gossip": ["[fe80::1%lo]:7946"]])?.contains("interface zone") == true)
+        let unscoped = UserError.listener("--dns", "[fe80::1]:53", "bind: Invalid argument")
+        #expect("\(unscoped)".contains("needs its interface"))
     }
 
     @Test("Without gossip there is none; with it the defaults are memberlist's")

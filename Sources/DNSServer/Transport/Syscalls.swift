@@ -293,6 +293,16 @@ extension SocketAddress {
         }
     }
 
+    /// The index of the interface that a scoped IPv6 address belongs to (`sin6_scope_id`).
+    var scopeID: Int? {
+        guard family == AF_INET6 else { return nil }
+        let offset = MemoryLayout<sockaddr_in6>.size - MemoryLayout<UInt32>.size
+        let index = unsafe withSockAddr { pointer, _ in
+            unsafe UnsafeRawPointer(pointer).loadUnaligned(fromByteOffset: offset, as: UInt32.self)
+        }
+        return index == 0 ? nil : Int(index)
+    }
+
     /// Whether it stands for every address of the host.
     var isWildcard: Bool {
         let address = ClientAddress(self)

@@ -1,10 +1,11 @@
 import Basics
+import DNSServer
 import DNSWire
 import NIOCore
 
 /// An IP address with a port, as flags name listeners and servers: `127.0.0.1:53`, `[::]:53`.
 struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
-    /// The address in canonical text, without brackets.
+    /// The address in canonical text, without brackets. A link-local address includes its zone: `fe80::1%eth0`.
     let host: String
     let port: Int
     let isIPv6: Bool
@@ -26,7 +27,7 @@ struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
         }
         if host == "localhost" { host = "127.0.0.1" }
         guard let port, let address = try? SocketAddress(ipAddress: String(host), port: port),
-            let canonical = address.ipAddress
+            let canonical = address.scopedIPAddress
         else { return nil }
         return SocketEndpoint(host: canonical, port: port, isIPv6: address.protocol == .inet6)
     }
@@ -35,12 +36,13 @@ struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
     var socketAddress: SocketAddress? { try? SocketAddress(ipAddress: host, port: port) }
 
     /// An address as users write it.
-    static func text(of address: SocketAddress) -> String {
-        HostPort.text(address.ipAddress ?? "?", address.port ?? 0)
-    }
+    static func text(of address: SocketAddress) -> String { address.hostPortText }
 
     /// Whether only this machine can reach a listener there.
     var isLoopback: Bool { isIPv6 ? host == "::1" : host.hasPrefix("127.") }
+
+    /// Whether the address names an interface.
+    var hasZone: Bool { host.contains("%") }
 
     var description: String { HostPort.text(host, port) }
 

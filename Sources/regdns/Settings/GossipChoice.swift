@@ -26,6 +26,7 @@ struct GossipChoice: Sendable {
 
     /// Nil when this node is alone.
     init?(_ values: SettingValues, store: StoreChoice) throws(UserError) {
+        try Self.rejectZones(values)
         guard case .endpoint(let endpoint)? = values.value(ClusterSettings.gossip),
             let bind = GossipAddress(endpoint), !Self.isIdle(values, store)
         else {
@@ -61,6 +62,17 @@ struct GossipChoice: Sendable {
         isInsecure = values.value(AccessSettings.insecure) == true || Amalgam8Cluster.asks(values)
         try checkExposure(values)
         try checkDirectory(values)
+    }
+
+    /// Gossip sends addresses to other nodes, where the name of one of our interfaces has no meaning.
+    private static func rejectZones(_ values: SettingValues) throws(UserError) {
+        var endpoints = [("advertise", values.value(ClusterSettings.advertise))]
+        if case .endpoint(let bind)? = values.value(ClusterSettings.gossip) { endpoints.append(("gossip", bind)) }
+        for case (let name, let endpoint?) in endpoints where endpoint.hasZone {
+            throw UserError(
+                what: values.place(name) + " \(endpoint)", why: "gossip cannot use an address with an interface zone",
+                remedy: "use an address that is not link-local")
+        }
     }
 
     private static func advertise(_ values: SettingValues) throws(UserError) -> GossipAddress? {

@@ -202,7 +202,7 @@ struct GivenSockets: Sendable {
 extension SocketEndpoint {
     /// Nil for an address without a port.
     init?(_ address: SocketAddress) {
-        guard let host = address.ipAddress, let port = address.port else { return nil }
+        guard let host = address.scopedIPAddress, let port = address.port else { return nil }
         self.init(host: host, port: port, isIPv6: address.protocol == .inet6)
     }
 }
