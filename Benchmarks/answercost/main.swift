@@ -7,10 +7,10 @@ import RegistryStore
 // under callgrind, and counts what happens within `measure`, one kind after the other.
 
 /// Questions of one kind, one in each `stride` octets.
-struct Questions {
+@safe struct Questions {
     static let stride = 128
     static let count = 100 * AnswerEngine.slots
-    let memory = RawBlock.allocate((count + 1) * stride)
+    let memory = unsafe RawBlock.allocate((count + 1) * stride)
     let lengths: [Int]
 
     init(_ type: RRType, edns: Bool, name: (Int) -> String) throws {
@@ -19,7 +19,7 @@ struct Questions {
             var query = [UInt8(number >> 8 & 255), UInt8(number & 255), 1, 0, 0, 1, 0, 0, 0, 0, 0, edns ? 1 : 0]
             query += try DomainName(name(number)).wire + [UInt8(type.rawValue >> 8), UInt8(type.rawValue & 255), 0, 1]
             if edns { query += [0, 0, 41, 4, 208, 0, 0, 0, 0, 0, 0] }
-            memory.copy(query, at: number * Self.stride)
+            unsafe memory.copy(query, at: number * Self.stride)
             lengths.append(query.count)
         }
         self.lengths = lengths
@@ -32,7 +32,8 @@ func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: I
     var octets = 0
     let client = ClientAddress(octets: [127, 0, 0, 1])
     for first in stride(from: 0, to: Questions.count, by: AnswerEngine.slots) {
-        let batch = unsafe UnsafeRawPointer(questions.memory.pointer) + first * Questions.stride
+        let batch = unsafe UnsafeRawPointer(
+            questions.memory.pointer(at: first * Questions.stride, count: AnswerEngine.slots * Questions.stride))
         engine.value.enter(now: now, unixSeconds: 1_700_000_000)
         for slot in 0..<AnswerEngine.slots {
             unsafe engine.value.prepare(slot, batch + slot * Questions.stride, length: questions.lengths[first + slot])
@@ -40,8 +41,8 @@ func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: I
         engine.value.lookAhead(AnswerEngine.slots)
         for slot in 0..<AnswerEngine.slots {
             octets += unsafe engine.value.answerPrepared(
-                slot, batch + slot * Questions.stride, length: questions.lengths[first + slot], out: out.pointer,
-                capacity: 4096, transport: .udp, client: client)
+                slot, batch + slot * Questions.stride, length: questions.lengths[first + slot],
+                out: out.pointer(at: 0, count: 4096), capacity: 4096, transport: .udp, client: client)
         }
         engine.value.leave()
         engine.flush(to: totals)
@@ -52,7 +53,7 @@ func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: I
 /// Its name is what callgrind looks for.
 @inline(never)
 func measure(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
-    answer(questions, engine, out, now: now)
+    unsafe answer(questions, engine, out, now: now)
 }
 
 let names = 1_000
@@ -117,7 +118,7 @@ guard
         view: view, deadlines: registry.deadlines, stubs: stubs, kept: kept, udpSizes: UDPSizes(), version: "cost")
 else { fatalError("no place for a reader") }
 let engine = EngineBox(value)
-let out = RawBlock.allocate(8192)
+let out = unsafe RawBlock.allocate(8192)
 
 func name(_ number: Int) -> String {
     let (id, service, tag) = instance(number * 7 % names)
@@ -134,7 +135,9 @@ let kinds: [(String, Questions)] = [
 ]
 for (kind, questions) in kinds {
     // The first answers are composed.
-    let octets = answer(questions, engine, out, now: now)
-    guard octets == measure(questions, engine, out, now: now) else { fatalError("other answers to the same questions") }
+    let octets = unsafe answer(questions, engine, out, now: now)
+    guard unsafe octets == measure(questions, engine, out, now: now) else {
+        fatalError("other answers to the same questions")
+    }
     print("\(kind)\t\(Questions.count)\t\(octets / Questions.count)")
 }

@@ -9,7 +9,7 @@ import Testing
         let reader = try #require(epochs.register())
         epochs.enter(reader)
         var retired = RetiredBlocks()
-        for _ in 0..<100_000 { retired.retire(RawBlock.allocate(8).address, epochs) }
+        for _ in 0..<100_000 { unsafe retired.retire(RawBlock.allocate(8).address, epochs) }
         #expect(retired.count == 100_000)
         // Each look at all blocks begins an epoch.
         #expect(epochs.current < 20)

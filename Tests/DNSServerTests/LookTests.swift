@@ -96,7 +96,7 @@ import Testing
         switch view.reply(answer, place, zone: resolver.zone(of: question), lookup, base) {
         case .published: return true
         case .composed(let block):
-            block.block.free()
+            unsafe block.free()
             return false
         default: return false
         }

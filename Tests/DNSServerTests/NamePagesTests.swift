@@ -7,7 +7,7 @@ import Testing
 
 /// The memory of names: `ViewPropertyTests` drives it through the tree, these by itself.
 @Suite struct NamePagesTests {
-    private struct Owned {
+    @safe private struct Owned {
         let block: RawBlock
         let size: Int
         let mark: UInt8
@@ -24,18 +24,19 @@ import Testing
             while owned.count != most {
                 if (random.below(10) < 7) == isGrowing {
                     let size = 1 + random.below(NamePages.largestBlock)
-                    let block = pages.allocate(size)
-                    try #require(block.address.isMultiple(of: 8), "seed \(random.seed)")
-                    try #require(block.bytes(0, size).allSatisfy { $0 == 0 }, "seed \(random.seed)")
+                    let block = unsafe pages.allocate(size)
+                    let (address, bytes) = unsafe (block.address, block.bytes(0, size))
+                    try #require(address.isMultiple(of: 8), "seed \(random.seed)")
+                    try #require(bytes.allSatisfy { $0 == 0 }, "seed \(random.seed)")
                     let mark = UInt8(1 + random.below(255))
-                    block.copy([UInt8](repeating: mark, count: size), at: 0)
-                    owned.append(Owned(block: block, size: size, mark: mark))
+                    unsafe block.copy([UInt8](repeating: mark, count: size), at: 0)
+                    unsafe owned.append(Owned(block: block, size: size, mark: mark))
                 } else if !owned.isEmpty {
                     owned.swapAt(random.below(owned.count), owned.count - 1)
                     let gone = owned.removeLast()
-                    try #require(
-                        gone.block.bytes(0, gone.size).allSatisfy { $0 == gone.mark }, "seed \(random.seed)")
-                    pages.free(gone.block)
+                    let bytes = unsafe gone.block.bytes(0, gone.size)
+                    try #require(bytes.allSatisfy { $0 == gone.mark }, "seed \(random.seed)")
+                    unsafe pages.free(gone.block)
                 }
             }
         }

@@ -73,7 +73,7 @@ import Testing
                     func look(_ tree: inout ViewTree) -> ([PlainMember]?, [UInt]) {
                         let found = tree.plainMembers(
                             below: node, isWildcard: isWildcard, changes: server.view.changeCount)
-                        return (found, tree.names(of: found ?? []).map(\.block.address))
+                        return (found, tree.names(of: found ?? []).map(\.address))
                     }
                     let known = server.view.look { look(&$0) }
                     let new = server.view.look { tree in

@@ -17,7 +17,7 @@ extension AnswerEngine {
         {
         case .published(let block): return unsafe write(block, parsed, query, out, capacity, limit)
         case .composed(let block):
-            defer { block.block.free() }
+            defer { unsafe block.free() }
             return unsafe write(block, parsed, query, out, capacity, limit)
         case .nxdomain(let zone):
             return unsafe negative(parsed, query, out, capacity, limit, zone: zone, rcode: .nxDomain)
@@ -39,7 +39,7 @@ extension AnswerEngine {
     ) -> Int {
         let block = AnswerBlock.make(answer)
         let length = unsafe write(block, parsed, query, out, capacity, limit)
-        block.block.free()
+        unsafe block.free()
         return length
     }
 
@@ -57,7 +57,7 @@ extension AnswerEngine {
         self.client = client
         guard parsed.disposition == .answer else { return 0 }
         let limit = transport == .tcp ? 65_535 : udpSizes.limit(parsed, client: client)
-        _ = unsafe table.fold(query + 12, parsed.nameLength, to: scratch.pointer)
+        _ = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
         return unsafe cold(parsed, query, length, out, capacity, limit, externals: externals)
     }
 
@@ -72,7 +72,7 @@ extension AnswerEngine {
         guard parsed.disposition.isAnswered else {
             return unsafe failure(parsed.disposition.rcode, nil, parsed, query, length, out, capacity)
         }
-        _ = unsafe table.fold(query + 12, parsed.nameLength, to: scratch.pointer)
+        _ = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
         let folded = foldedName(parsed)
         if let owner = view.domains.owner(of: folded), !notes.mayAsk(owner) {
             return unsafe refuse(parsed, query, length, out, capacity)
@@ -105,7 +105,7 @@ extension AnswerEngine {
         _ capacity: Int, _ transport: Transport, _ client: ClientAddress,
         externals: [ExternalQuestion: ExternalAnswer] = [:]
     ) -> Int {
-        let hash = unsafe table.fold(query + 12, parsed.nameLength, to: scratch.pointer + name)
+        let hash = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: name))
         let isAllowed = allows(client, parsed)
         if isAllowed, let stubbed = stubbed(parsed) { return stubbed }
         let limit = transport == .tcp ? 65_535 : UDPSizes.ofAny

@@ -20,7 +20,7 @@ extension AnswerEngine {
         }
         let body = unsafe out + base
         unsafe NameHash.copyRoughly(query, base, to: out)
-        unsafe NameHash.copyExactly(block.block.pointer + block.bodyOffset, bytes, to: body)
+        unsafe NameHash.copyExactly(block.body, bytes, to: body)
         let most = secondsLeft(block.deadlineSlot)
         let others = block.authorityCount &+ block.additionalCount
         for record in 0..<(block.answerCount &+ others) {
@@ -58,11 +58,11 @@ extension AnswerEngine {
             unsafe store(ttl << 48, out, base &+ 8)
             unsafe out.storeBytes(of: block.serviceData, toByteOffset: base &+ 10, as: UInt64.self)
             let target = base &+ AnswerBlock.serviceSize
-            unsafe NameHash.copyRoughly(UnsafeRawPointer(scratch.pointer + name), parsed.nameLength, to: out + target)
+            unsafe NameHash.copyRoughly(foldedBytes, parsed.nameLength, to: out + target)
             owner = 0xC000 | UInt64(truncatingIfNeeded: target)
         }
         unsafe store(owner << 48 | 0x0001_0001_0000 | ttl >> 16, out, base &+ service)
-        unsafe store(ttl << 48 | 4 << 32 | UInt64(block.address), out, base &+ service &+ 8)
+        unsafe store(ttl << 48 | 4 << 32 | UInt64(block.soleAddress), out, base &+ service &+ 8)
         unsafe header(
             out, query, rcode: 0, bits: 4, 1, 0, (isService ? 1 : 0) &+ (parsed.hasEDNS ? 1 : 0))
         counters.answered &+= 1
@@ -76,7 +76,7 @@ extension AnswerEngine {
         _ capacity: Int, _ limit: Int
     ) -> Int {
         let records = AnswerBlock.make(block.sole.composed(parsed.qtype, at: foldedName(parsed)))
-        defer { records.block.free() }
+        defer { unsafe records.free() }
         return unsafe writeOther(records, parsed, query, out, capacity, limit)
     }
 
@@ -116,7 +116,7 @@ extension AnswerEngine {
                 (answers, bytes) = turn.fitting(block, answers: min(answers, most), room: room)
             }
         }
-        let source = unsafe UnsafeRawPointer(block.block.pointer + block.bodyOffset)
+        let source = unsafe block.body
         let body = unsafe out + base
         if turn.isTurned {
             unsafe body.copyMemory(from: source, byteCount: min(bytes, turn.lower))
@@ -243,10 +243,10 @@ extension AnswerEngine {
         guard kept.allows(client) else { return 0 }
         // The flags stand where the zeros behind the name begin.
         let end = name &+ parsed.nameLength
-        scratch.store(
+        unsafe scratch.store(
             QuestionKey.flags(dnssecOK: parsed.dnssecOK, checkingDisabled: parsed.checkingDisabled), at: end)
-        defer { scratch.store(UInt8(0), at: end) }
-        let key = unsafe UnsafeRawPointer(scratch.pointer + name)
+        defer { unsafe scratch.store(UInt8(0), at: end) }
+        let key = unsafe foldedBytes
         let hash = unsafe keptTable.hash(key, parsed.nameLength &+ 1)
         guard let node = unsafe keptTable.find(key, parsed.nameLength &+ 1, hash),
             let block = published(at: node, parsed.qtype, isKept: true),
@@ -304,7 +304,7 @@ extension AnswerEngine {
         unsafe out.copyMemory(from: query, byteCount: base)
         if fits {
             let body = unsafe out + base
-            unsafe body.copyMemory(from: template.block.pointer + NegativeTemplate.bodyOffset, byteCount: bytes)
+            unsafe body.copyMemory(from: template.body, byteCount: bytes)
             let apex = UInt16(truncatingIfNeeded: 0xC000 | (12 &+ parsed.nameLength &- template.apexLength)).bigEndian
             unsafe body.storeBytes(of: apex, as: UInt16.self)
             let (mname, rname) = (template.mnamePointer, template.rnamePointer)

@@ -84,7 +84,7 @@ struct AnswerEngine: ~Copyable {
         self.kept = reading
         keptAnswers = kept
         keptTable = kept.table
-        isGuarded = view.guarded != nil
+        isGuarded = unsafe view.guarded != nil
         configurationCount = view.configurationCount
         // Lists of its own, so that threads which count references to them do not wait for each other.
         clients = view.domains.clients.copy
@@ -94,11 +94,11 @@ struct AnswerEngine: ~Copyable {
         forwards = view.configuration.forwards
         turnsAddresses = view.configuration.roundRobin
         zones = view.zones
-        scratch = .allocate(Self.slotStride * Self.slots + 64)
+        unsafe scratch = .allocate(Self.slotStride * Self.slots + 64)
         random = .random(in: 1 ... .max)
     }
 
-    deinit { scratch.free() }
+    deinit { unsafe scratch.free() }
 
     /// Before a batch of questions.
     mutating func enter(now: Int64, unixSeconds: Int64) {
@@ -139,15 +139,25 @@ struct AnswerEngine: ~Copyable {
     private static let answersOffset = 304
     static let slots = 64
 
+    /// The part of a scratch slot that holds the folded name and its zero padding.
+    @inline(__always)
+    func nameBuffer(at offset: Int) -> UnsafeMutableRawPointer {
+        unsafe scratch.pointer(at: offset, count: Self.hashOffset)
+    }
+
+    /// The folded name of the query being answered.
+    @inline(__always)
+    var foldedBytes: UnsafeRawPointer { unsafe UnsafeRawPointer(nameBuffer(at: name)) }
+
     /// Parses the query of a slot (below 64), hashes its name and asks for the cache line the search begins at.
     mutating func prepare(_ slot: Int, _ query: UnsafeRawPointer, length: Int) {
         let base = slot &* Self.slotStride
         let parsed = unsafe QueryParser.parse(
             RawSpan(_unsafeStart: query, byteCount: length &+ 16), length: length)
-        scratch.store(parsed, at: base &+ Self.parsedOffset)
+        unsafe scratch.store(parsed, at: base &+ Self.parsedOffset)
         guard parsed.disposition == .answer else { return }
-        let hash = unsafe table.fold(query + 12, parsed.nameLength, to: scratch.pointer + base)
-        scratch.store(hash, at: base &+ Self.hashOffset)
+        let hash = unsafe table.fold(query + 12, parsed.nameLength, to: nameBuffer(at: base))
+        unsafe scratch.store(hash, at: base &+ Self.hashOffset)
         unsafe cdatagram_prefetch(table.prefetchAddress(hash))
     }
 
@@ -160,20 +170,20 @@ struct AnswerEngine: ~Copyable {
         for slot in 0..<count {
             let candidate = table.firstCandidate(hash(slot))
             guard candidate != 0 else {
-                scratch.store(UInt(0), at: slot &* Self.slotStride &+ Self.answersOffset)
+                unsafe scratch.store(UInt(0), at: slot &* Self.slotStride &+ Self.answersOffset)
                 continue
             }
-            let node = NameNode(block: RawBlock(address: candidate))
-            scratch.store(node.answers, at: slot &* Self.slotStride &+ Self.answersOffset)
+            let node = unsafe NameNode(address: candidate)
+            unsafe scratch.store(node.answers, at: slot &* Self.slotStride &+ Self.answersOffset)
             prefetch(node.answers)
-            if node.isShort { prefetch(node.end.block.address) }
+            if node.isShort { prefetch(node.end.address) }
         }
         for slot in 0..<count {
-            let answers = scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
+            let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
             guard answers != 0 else { continue }
             // That of another type: the one asked for comes after it.
-            let first = AnswerBlock(block: RawBlock(address: answers))
-            let parsed = scratch.load(slot &* Self.slotStride &+ Self.parsedOffset, as: ParsedQuery.self)
+            let first = unsafe AnswerBlock(address: answers)
+            let parsed = unsafe scratch.load(slot &* Self.slotStride &+ Self.parsedOffset, as: ParsedQuery.self)
             if first.type != parsed.qtype.rawValue { prefetch(first.next) }
         }
     }
@@ -187,7 +197,7 @@ struct AnswerEngine: ~Copyable {
 
     @inline(__always)
     private func hash(_ slot: Int) -> UInt64 {
-        scratch.load(slot &* Self.slotStride &+ Self.hashOffset, as: UInt64.self)
+        unsafe scratch.load(slot &* Self.slotStride &+ Self.hashOffset, as: UInt64.self)
     }
 
     // MARK: answering
@@ -208,7 +218,7 @@ struct AnswerEngine: ~Copyable {
         transport: Transport, client: @autoclosure () -> ClientAddress
     ) -> Int {
         name = slot &* Self.slotStride
-        let parsed = scratch.load(name &+ Self.parsedOffset, as: ParsedQuery.self)
+        let parsed = unsafe scratch.load(name &+ Self.parsedOffset, as: ParsedQuery.self)
         counters.queries &+= 1
         if isSimple, parsed.disposition == .answer, parsed.qclass.rawValue == 1,
             let block = published(parsed, hash(slot))
@@ -222,7 +232,7 @@ struct AnswerEngine: ~Copyable {
     /// The published answer to a question whose folded name lies in the scratch, if it still holds.
     @inline(__always)
     private mutating func published(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
-        let folded = unsafe UnsafeRawPointer(scratch.pointer + name)
+        let folded = unsafe foldedBytes
         guard let node = unsafe table.find(folded, parsed.nameLength, hash) else { return nil }
         return published(at: node, parsed.qtype)
     }
@@ -232,7 +242,7 @@ struct AnswerEngine: ~Copyable {
     mutating func published(at node: NameNode, _ type: RRType, isKept: Bool = false) -> AnswerBlock? {
         var address = node.answers
         while address != 0 {
-            let block = AnswerBlock(block: RawBlock(address: address))
+            let block = unsafe AnswerBlock(address: address)
             if block.isFor(type) {
                 let holds =
                     (isKept || zones.isCurrent(zone: block.zone, stamp: block.zoneStamp))
@@ -271,7 +281,7 @@ struct AnswerEngine: ~Copyable {
         _ out: UnsafeMutableRawPointer, _ capacity: Int, _ limit: Int, client: @autoclosure () -> ClientAddress
     ) -> Int {
         guard isVouchedFor else { return unsafe cold(parsed, query, length, out, capacity, limit) }
-        let folded = unsafe UnsafeRawPointer(scratch.pointer + name)
+        let folded = unsafe foldedBytes
         var node = unsafe table.find(folded, parsed.nameLength, hash)
         if node == nil {
             switch nameInFile(parsed, hash) {
@@ -296,7 +306,7 @@ struct AnswerEngine: ~Copyable {
     /// The answer for a name that is made when asked, if somebody has asked for it since the last change.
     @inline(never)
     private mutating func publishedWhenAsked(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
-        let folded = unsafe UnsafeRawPointer(scratch.pointer + name)
+        let folded = unsafe foldedBytes
         guard view.isFilled, let node = unsafe askedTable.find(folded, parsed.nameLength, hash) else { return nil }
         return published(at: node, parsed.qtype)
     }
@@ -304,11 +314,11 @@ struct AnswerEngine: ~Copyable {
     /// The answer to a question for all that is below a name, if it is published there and still holds.
     @inline(never)
     private mutating func publishedWildcard(_ parsed: ParsedQuery) -> AnswerBlock? {
-        let size = Int(scratch.load(name, as: UInt8.self))
+        let size = unsafe Int(scratch.load(name, as: UInt8.self))
         guard parsed.nameLength > size &+ 1, isWildcard(name &+ 1, size),
             let type = WildcardPattern.keptType(parsed.qtype, length: size)
         else { return nil }
-        let base = unsafe UnsafeRawPointer(scratch.pointer + name + 1 + size)
+        let base = unsafe foldedBytes + 1 + size
         let length = parsed.nameLength &- 1 &- size
         guard let node = unsafe table.find(base, length, table.hash(base, length)) else { return nil }
         return published(at: node, type)
@@ -319,9 +329,9 @@ struct AnswerEngine: ~Copyable {
     @inline(never)
     mutating func allows(_ client: ClientAddress, _ parsed: ParsedQuery) -> Bool {
         self.client = client
-        guard let domains = view.guarded else { return true }
-        let hash = unsafe table.hash(UnsafeRawPointer(scratch.pointer + name), parsed.nameLength)
-        guard let (domain, _) = closest(in: domains, parsed, hash) else { return true }
+        guard let domains = unsafe view.guarded else { return true }
+        let hash = unsafe table.hash(foldedBytes, parsed.nameLength)
+        guard let (domain, _) = unsafe closest(in: domains, parsed, hash) else { return true }
         return clients.allow(client, Int(domain.number))
     }
 
@@ -334,7 +344,7 @@ struct AnswerEngine: ~Copyable {
         return -1
     }
 
-    func foldedName(_ parsed: ParsedQuery) -> [UInt8] { scratch.bytes(name, parsed.nameLength) }
+    func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(name, parsed.nameLength) }
 
     /// What zone files say of a name that no registration has.
     private enum NameInFile {
@@ -349,19 +359,19 @@ struct AnswerEngine: ~Copyable {
 
     private mutating func nameInFile(_ parsed: ParsedQuery, _ hash: UInt64) -> NameInFile {
         let zones = zones
-        let found = closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }
+        let found = unsafe closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }
         guard let (apex, apexOffset) = found else { return .outside }
         guard view.isFilled else { return .unsure }
         let zone = Int(apex.number)
         if apexOffset == 0 || zones.hasNames(zone) {
-            guard let (encloser, offset) = closest(in: zones.names(zone), parsed, hash) else { return .unsure }
+            guard let (encloser, offset) = unsafe closest(in: zones.names(zone), parsed, hash) else { return .unsure }
             if offset == 0 { return .there(encloser) }
             if encloser.flags != 0 { return .unsure }
         }
         // Besides the file's wildcards and delegations, query wildcards and virtual names make names up.
         var offset = 0
         while offset < parsed.nameLength {
-            let size = Int(scratch.load(name &+ offset, as: UInt8.self))
+            let size = unsafe Int(scratch.load(name &+ offset, as: UInt8.self))
             if size == 0 { return .missing(zone: zone) }
             if isSpecial(name &+ offset &+ 1, size) { return .unsure }
             offset &+= 1 &+ size
@@ -378,12 +388,12 @@ struct AnswerEngine: ~Copyable {
         var offset = 0
         while offset < parsed.nameLength {
             let left = parsed.nameLength &- offset
-            let rest = unsafe UnsafeRawPointer(scratch.pointer + name + offset)
+            let rest = unsafe foldedBytes + offset
             if mayBe(left) {
                 let restHash = unsafe offset == 0 ? hash : table.hash(rest, left)
                 if let node = unsafe NameTable.find(rest, left, restHash, in: slots) { return (node, offset) }
             }
-            offset &+= 1 &+ Int(scratch.load(name &+ offset, as: UInt8.self))
+            unsafe offset &+= 1 &+ Int(scratch.load(name &+ offset, as: UInt8.self))
         }
         return nil
     }
@@ -391,14 +401,15 @@ struct AnswerEngine: ~Copyable {
     /// Whether a label may be a wildcard (`*`, `any`) or part of a virtual name (`_…`).
     @inline(__always)
     private mutating func isSpecial(_ label: Int, _ size: Int) -> Bool {
-        scratch.load(label, as: UInt8.self) == UInt8(ascii: "_") || isWildcard(label, size)
+        unsafe scratch.load(label, as: UInt8.self) == UInt8(ascii: "_") || isWildcard(label, size)
     }
 
     @inline(__always)
     private mutating func isWildcard(_ label: Int, _ size: Int) -> Bool {
-        let first = scratch.load(label, as: UInt8.self)
+        let first = unsafe scratch.load(label, as: UInt8.self)
         if size == 1 { return first == UInt8(ascii: "*") }
-        return size == 3 && first == UInt8(ascii: "a") && scratch.load(label &+ 1, as: UInt8.self) == UInt8(ascii: "n")
+        return unsafe size == 3 && first == UInt8(ascii: "a")
+            && scratch.load(label &+ 1, as: UInt8.self) == UInt8(ascii: "n")
             && scratch.load(label &+ 2, as: UInt8.self) == UInt8(ascii: "y")
     }
 }

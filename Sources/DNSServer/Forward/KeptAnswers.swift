@@ -73,7 +73,8 @@ final class KeptAnswers: Sendable {
     // MARK: the threads' side
 
     private static func mark(of node: NameNode) -> UnsafeMutablePointer<Atomic<UInt32>> {
-        unsafe (node.block.pointer + NameNode.numberOffset).assumingMemoryBound(to: Atomic<UInt32>.self)
+        unsafe node.block.pointer(at: NameNode.Offset.number, count: MemoryLayout<UInt32>.size).assumingMemoryBound(
+            to: Atomic<UInt32>.self)
     }
 
     /// Notes that a thread answers with it. Inside an epoch.

@@ -36,7 +36,7 @@ extension EngineBox {
                 let query = unsafe Self.message(in: stream, at: done.taken)
                 guard let query = unsafe query, let bytes = query.baseAddress else { break }
                 let askedAt = isWanted ? SystemTime.unixNanoseconds() : 0
-                let out = unsafe scratch.pointer + done.octets
+                let out = unsafe scratch.pointer(at: done.octets, count: 2 + Self.answerSize)
                 let length = unsafe value.answerPrepared(
                     slot, bytes, length: query.count, out: out + 2, capacity: Self.answerSize, transport: .tcp,
                     client: ends.client)

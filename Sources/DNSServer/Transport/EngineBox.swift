@@ -20,7 +20,7 @@ final class EngineBox: @unchecked Sendable {
     /// Rings of the engine's owner alone.
     private let taps: [TapRing]
     private var measuredAt = Int64.min
-    let scratch = RawBlock.allocate(scratchSize)
+    let scratch = unsafe RawBlock.allocate(scratchSize)
 
     init(_ value: consuming AnswerEngine, taps: [TapRing] = []) {
         self.value = value
@@ -28,7 +28,7 @@ final class EngineBox: @unchecked Sendable {
         isTapped = !taps.isEmpty
     }
 
-    deinit { scratch.free() }
+    deinit { unsafe scratch.free() }
 
     /// Whether what comes at `now` is measured, and from when on: once in a millisecond, so that a thread reads the
     /// clock for it less often the more it has to do.
@@ -49,7 +49,8 @@ final class EngineBox: @unchecked Sendable {
         let padded = query + [UInt8](repeating: 0, count: 64)
         return unsafe padded.withUnsafeBytes { bytes in
             unsafe value.answer(
-                bytes.baseAddress.unsafelyUnwrapped, length: query.count, out: scratch.pointer,
+                bytes.baseAddress.unsafelyUnwrapped, length: query.count,
+                out: scratch.pointer(at: 0, count: Self.answerSize),
                 capacity: Self.answerSize, transport: transport, client: client)
         }
     }
@@ -62,7 +63,8 @@ final class EngineBox: @unchecked Sendable {
         let padded = query + [UInt8](repeating: 0, count: 64)
         return unsafe padded.withUnsafeBytes { bytes in
             unsafe value.answer(
-                bytes.baseAddress.unsafelyUnwrapped, length: query.count, externals: externals, out: scratch.pointer,
+                bytes.baseAddress.unsafelyUnwrapped, length: query.count, externals: externals,
+                out: scratch.pointer(at: 0, count: Self.answerSize),
                 capacity: Self.answerSize, transport: transport, client: client)
         }
     }
@@ -89,14 +91,16 @@ final class EngineBox: @unchecked Sendable {
         let padded = query + [UInt8](repeating: 0, count: 64)
         return unsafe padded.withUnsafeBytes { bytes in
             unsafe value.explain(
-                bytes.baseAddress.unsafelyUnwrapped, length: query.count, externals: externals, out: scratch.pointer,
+                bytes.baseAddress.unsafelyUnwrapped, length: query.count, externals: externals,
+                out: scratch.pointer(at: 0, count: Self.answerSize),
                 capacity: Self.answerSize, notes: notes)
         }
     }
 
     /// The first `length` octets of the scratch.
     func withAnswer<R>(_ length: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
-        unsafe body(UnsafeRawBufferPointer(start: scratch.pointer, count: min(max(0, length), Self.scratchSize)))
+        let count = min(max(0, length), Self.scratchSize)
+        return unsafe body(UnsafeRawBufferPointer(start: scratch.pointer(at: 0, count: count), count: count))
     }
 
     func answerBytes(_ length: Int) -> [UInt8] { unsafe withAnswer(length) { unsafe [UInt8]($0) } }

@@ -33,10 +33,10 @@ final class TapRing: @unchecked Sendable {
         self.capacity = capacity
         self.isWhole = isWhole
         self.sample = sample
-        block = RawBlock.allocate(capacity)
+        unsafe block = RawBlock.allocate(capacity)
     }
 
-    deinit { block.free() }
+    deinit { unsafe block.free() }
 
     // MARK: The writer
 
@@ -81,8 +81,10 @@ final class TapRing: @unchecked Sendable {
         guard count > 0, let source = octets.baseAddress else { return }
         let offset = place % capacity
         let first = min(count, capacity - offset)
-        unsafe (block.pointer + offset).copyMemory(from: source, byteCount: first)
-        if first < count { unsafe block.pointer.copyMemory(from: source + first, byteCount: count - first) }
+        unsafe block.pointer(at: offset, count: first).copyMemory(from: source, byteCount: first)
+        if first < count {
+            unsafe block.pointer(at: 0, count: count - first).copyMemory(from: source + first, byteCount: count - first)
+        }
     }
 
     // MARK: The reader
@@ -94,7 +96,7 @@ final class TapRing: @unchecked Sendable {
         guard end > start else { return }
         let offset = start % capacity
         let first = min(end - start, capacity - offset)
-        let octets = block.bytes(offset, first) + block.bytes(0, end - start - first)
+        let octets = unsafe block.bytes(offset, first) + block.bytes(0, end - start - first)
         taken.store(end, ordering: .releasing)
         read(octets, body)
     }

@@ -66,7 +66,7 @@ extension NameTable {
     /// Takes a name away that has no answers any more.
     func retire(_ node: NameNode, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         remove(node)
-        retired.retire(node.block.address, epochs)
+        retired.retire(node.address, epochs)
     }
 
     /// Takes all names away. Returns how many answers they had that still held.
@@ -85,7 +85,8 @@ extension NameTable {
     func freeNames() {
         forEach { node in
             node.freeAnswers(answers)
-            node.block.free()
+            // SAFETY: the table owns its nodes, and it has no readers left.
+            unsafe node.block.free()
         }
     }
 }

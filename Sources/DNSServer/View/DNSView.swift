@@ -8,6 +8,7 @@ import Synchronization
 /// for since it changed is composed (`Resolver`). The lock that changes take is held meanwhile for short looks into the
 /// tree, and to publish. Zones are made beside the ones that are served: it is held to swap the table of all zones,
 /// however many records they have.
+@safe
 package final class DNSView: RegistryObserver, Sendable {
     let table: NameTable
     let epochs: Epochs
@@ -62,11 +63,11 @@ package final class DNSView: RegistryObserver, Sendable {
         names = RegisteredNames(table: table, made: MadeNames(domains: domains))
         epochs = Epochs()
         guardedNames = domains.isOpenToAll ? nil : Self.names(of: domains, table)
-        guarded = guardedNames?.slots
+        unsafe guarded = guardedNames?.slots
         let own = Self.ownZones(configuration, domains, others: others, table)
         parts = Mutex(Parts(own: own))
         let zones = ZoneTable(own, after: nil, names: table)
-        zonesAddress = Atomic(zones.reader.block.address)
+        zonesAddress = unsafe Atomic(zones.reader.block.address)
         state = Mutex(
             ViewState(
                 names: entryNames, zones: zones,
@@ -180,7 +181,7 @@ package final class DNSView: RegistryObserver, Sendable {
             let previous = state.zones
             state.zones = next
             state.tree.defaults = defaults
-            zonesAddress.store(next.reader.block.address, ordering: .sequentiallyConsistent)
+            unsafe zonesAddress.store(next.reader.block.address, ordering: .sequentiallyConsistent)
             noteChange(&state)
             return previous
         }
@@ -288,9 +289,13 @@ package final class DNSView: RegistryObserver, Sendable {
     @inline(__always)
     package var isFilled: Bool { filled.load(ordering: .acquiring) }
 
-    /// The zones now; to be used inside an epoch that was entered before.
+    /// The current zones.
+    ///
+    /// SAFETY: the caller must already be inside an epoch, which keeps the table alive.
     @inline(__always)
-    var zones: ZoneReader { ZoneReader(block: RawBlock(address: zonesAddress.load(ordering: .sequentiallyConsistent))) }
+    var zones: ZoneReader {
+        unsafe ZoneReader(block: RawBlock(allocatedAt: zonesAddress.load(ordering: .sequentiallyConsistent)))
+    }
 
     /// What an answer begins with.
     struct Base: Sendable {

@@ -100,7 +100,7 @@ struct RetiredBlocks {
     }
 
     /// The same for a block of `pages`.
-    mutating func retire(name: NameNode, _ epochs: Epochs) { retire(name.block.address | Self.pageMark, epochs) }
+    mutating func retire(name: NameNode, _ epochs: Epochs) { retire(name.address | Self.pageMark, epochs) }
 
     /// Frees every block whose readers are gone.
     mutating func reclaim(_ epochs: Epochs) {
@@ -109,9 +109,9 @@ struct RetiredBlocks {
         blocks.removeAll { block in
             guard block.epoch < least else { return false }
             if block.address & Self.pageMark == 0 {
-                RawBlock(address: block.address).free()
+                unsafe RawBlock(allocatedAt: block.address).free()
             } else {
-                pages.free(RawBlock(address: block.address ^ Self.pageMark))
+                unsafe pages.free(RawBlock(address: block.address ^ Self.pageMark, size: NameNode.Offset.name))
             }
             return true
         }

@@ -19,17 +19,20 @@ final class FixedNames: @unchecked Sendable {
 
     fileprivate init(slots: RawBlock, nodes: RawBlock, octets: Int, count: Int, answers: AnswerMemory) {
         self.answers = answers
-        self.slots = slots
-        self.nodes = nodes
+        unsafe self.slots = slots
+        unsafe self.nodes = nodes
         self.octets = octets
         self.count = count
     }
 
     deinit {
         forEach { $0.freeAnswers(answers) }
-        slots.free()
-        nodes.free()
+        unsafe slots.free()
+        unsafe nodes.free()
     }
+
+    /// Finds a folded name, using the hash function of `table`.
+    func find(_ name: [UInt8], _ table: NameTable) -> NameNode? { unsafe table.find(name, in: slots) }
 
     /// All names, in the order in which they were added.
     func forEach(_ body: (NameNode) -> Void) {
@@ -43,7 +46,7 @@ final class FixedNames: @unchecked Sendable {
     /// The name at an offset, 0 or what the name before it came with as `next`; nil behind the last one.
     func name(at offset: Int) -> (name: NameNode, next: Int)? {
         guard offset < octets else { return nil }
-        let node = NameNode(block: RawBlock(address: nodes.address &+ UInt(offset)))
+        let node = unsafe NameNode(address: nodes.address &+ UInt(offset))
         return (node, offset + Self.size(node.nameLength))
     }
 
@@ -62,19 +65,19 @@ final class FixedNames: @unchecked Sendable {
         private var slots: [UInt32]
         private(set) var count = 0
         /// The name looked for, with its slack.
-        private let name = RawBlock.allocate(512)
+        private let name = unsafe RawBlock.allocate(512)
 
         /// `expected`: how many names there will be, at a guess.
         init(table: NameTable, expected: Int) {
             self.table = table
             capacity = max(expected, 1) * 64
-            nodes = .allocate(capacity + NameNode.slack)
+            unsafe nodes = .allocate(capacity + NameNode.slack)
             slots = Array(repeating: 0, count: Self.slotCount(expected))
         }
 
         deinit {
-            nodes.free()
-            name.free()
+            unsafe nodes.free()
+            unsafe name.free()
         }
 
         /// A power of two that leaves two fifths empty.
@@ -85,21 +88,21 @@ final class FixedNames: @unchecked Sendable {
         }
 
         private func node(_ offset: Int) -> NameNode {
-            NameNode(block: RawBlock(address: nodes.address &+ UInt(offset)))
+            unsafe NameNode(address: nodes.address &+ UInt(offset))
         }
 
         /// The number of a name in wire form of at most 255 octets, and whether it is new. Numbers count from 0 unless
         /// one is given.
         mutating func add(_ wire: ArraySlice<UInt8>, number: UInt32? = nil) -> (number: UInt32, isNew: Bool) {
-            name.copy(wire, at: 0)
-            for place in 0..<16 { name.store(UInt8(0), at: wire.count + place) }
-            let text = unsafe UnsafeRawPointer(name.pointer)
+            unsafe name.copy(wire, at: 0)
+            for place in 0..<16 { unsafe name.store(UInt8(0), at: wire.count + place) }
+            let text = unsafe UnsafeRawPointer(name.pointer(at: 0, count: wire.count + NameNode.slack))
             let hash = unsafe table.hash(text, wire.count)
             var slot = Int(truncatingIfNeeded: hash) & (slots.count - 1)
             while slots[slot] != 0 {
                 let known = node((Int(slots[slot]) - 1) * 16)
                 if known.hash == hash, known.nameLength == wire.count,
-                    unsafe NameHash.same(text, known.block.pointer + NameNode.nameOffset, wire.count)
+                    unsafe NameHash.same(text, known.ownBytes, wire.count)
                 {
                     return (known.number, false)
                 }
@@ -116,19 +119,21 @@ final class FixedNames: @unchecked Sendable {
         private mutating func append(hash: UInt64, number: UInt32, length: Int) -> Int {
             let size = FixedNames.size(length)
             if octets + size > capacity {
-                let larger = RawBlock.allocate(capacity * 2 + 512 + NameNode.slack)
+                let larger = unsafe RawBlock.allocate(capacity * 2 + 512 + NameNode.slack)
                 // SAFETY: both blocks have at least `octets` octets.
-                unsafe larger.pointer.copyMemory(from: nodes.pointer, byteCount: octets)
-                nodes.free()
-                nodes = larger
+                unsafe larger.pointer(at: 0, count: octets).copyMemory(
+                    from: nodes.pointer(at: 0, count: octets), byteCount: octets)
+                unsafe nodes.free()
+                unsafe nodes = larger
                 capacity = capacity * 2 + 512
             }
             let offset = octets
             octets += size
-            let node = node(offset)
+            let node = unsafe NameNode(block: nodes.slice(at: offset, count: size))
             node.fill(hash: hash, number: number, length: length)
             // SAFETY: `size` has room for the name, and `name` holds it.
-            unsafe (node.block.pointer + NameNode.nameOffset).copyMemory(from: name.pointer, byteCount: length)
+            unsafe node.block.pointer(at: NameNode.Offset.name, count: length).copyMemory(
+                from: name.pointer(at: 0, count: length), byteCount: length)
             return offset
         }
 
@@ -144,15 +149,15 @@ final class FixedNames: @unchecked Sendable {
 
         /// The names, for good.
         consuming func finish() -> FixedNames {
-            let array = NameTable.makeArray(slots: slots.count)
+            let array = unsafe NameTable.makeArray(slots: slots.count)
             for place in slots where place != 0 {
                 let node = node((Int(place) - 1) * 16)
-                NameTable.place(node, node.hash, in: array)
+                unsafe NameTable.place(node, node.hash, in: array)
             }
-            let names = FixedNames(
+            let names = unsafe FixedNames(
                 slots: array, nodes: nodes, octets: octets, count: count, answers: table.answers)
             // The block has a new owner; an empty one is left to be freed.
-            nodes = .allocate(1)
+            unsafe nodes = .allocate(1)
             return names
         }
     }

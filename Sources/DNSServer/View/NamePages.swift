@@ -9,14 +9,12 @@ import Glibc
 /// SAFETY: the invariants of this file:
 /// - One thread at a time uses it: who holds the lock of the view.
 /// - A page begins at a multiple of its size, so that a block's address tells its page.
-/// - Layout of a page: 0 and 8 the next and the previous page of its size that has room (addresses), 16 the first free
-///   block, 20 where the blocks begin that were never used, 24 blocks in use, 28 size of a block (UInt32 each, places
-///   within the page), 32 blocks. A free block begins with the place of the next one.
+/// - A page has a header (`Page.Offset`) and then its blocks. A free block starts with the offset of the next one.
 /// - A block has one owner, who frees it once: `RetiredBlocks`, when no reader can see it.
 @safe
 final class NamePages: @unchecked Sendable {
     /// What stands before a name, three labels of 255 octets that only the tree has (`TreeLabel`), and a domain.
-    static let largestBlock = NameNode.nameOffset + 4 * 256
+    static let largestBlock = NameNode.Offset.name + 4 * 256
     private static let pageSize = 1 << 16
     private static let regionSize = 1 << 20
     private static let headerSize = 32
@@ -32,77 +30,91 @@ final class NamePages: @unchecked Sendable {
     /// Whether AddressSanitizer is to see each block by itself.
     private let isWatched = cdatagram_has_address_sanitizer() != 0
 
-    deinit { for region in regions { RawBlock(address: region).free() } }
+    deinit { for region in regions { unsafe RawBlock(allocatedAt: region).free() } }
 
     /// Zeroed memory of `size` octets, at most `largestBlock`, at a multiple of 8.
     func allocate(_ size: Int) -> RawBlock {
-        if isWatched { return .allocate(size) }
+        if isWatched { return unsafe .allocate(size) }
         let size = (size + 7) & ~7
         let page = open[size / 8] == 0 ? openPage(size) : Page(address: open[size / 8])
-        let block = page.take()
+        let block = unsafe page.take()
         if !page.hasRoom { close(page) }
-        block.clear(size)
-        return block
+        unsafe block.clear(size)
+        return unsafe block
     }
 
     func free(_ block: RawBlock) {
-        if isWatched { return block.free() }
-        let page = Page(address: block.address & ~UInt(Self.pageSize - 1))
+        if isWatched { return unsafe block.free() }
+        let page = unsafe Page(address: block.address & ~UInt(Self.pageSize - 1))
         if !page.hasRoom { link(page) }
-        page.put(block)
+        unsafe page.put(block)
         guard page.used == 0 else { return }
         close(page)
-        guard spares.count == Self.sparesMax else { return spares.append(page.block.address) }
+        guard spares.count == Self.sparesMax else { return unsafe spares.append(page.block.address) }
         // SAFETY: the whole page is ours, and nothing in it is in use; it reads as zeros from now on.
-        _ = unsafe madvise(page.block.pointer, Self.pageSize, MADV_DONTNEED)
-        empty.append(page.block.address)
+        _ = unsafe madvise(page.block.pointer(at: 0, count: Self.pageSize), Self.pageSize, MADV_DONTNEED)
+        unsafe empty.append(page.block.address)
     }
 
     // MARK: pages
 
+    @safe
     private struct Page {
         let block: RawBlock
 
-        init(address: UInt) { block = RawBlock(address: address) }
+        /// Byte offsets of the header fields.
+        private enum Offset {
+            /// `UInt` each: the addresses of the neighbours in the list of pages with this block size and free room.
+            static var next: Int { 0 }
+            static var previous: Int { 8 }
+            /// `UInt32` each: the offsets of the first freed block and of the first block that was never used.
+            static var firstFree: Int { 16 }
+            static var firstUnused: Int { 20 }
+            /// `UInt32` each.
+            static var usedCount: Int { 24 }
+            static var blockSize: Int { 28 }
+        }
+
+        init(address: UInt) { unsafe block = RawBlock(address: address, size: NamePages.pageSize) }
 
         var next: UInt {
-            get { block.load(0, as: UInt.self) }
-            nonmutating set { block.store(newValue, at: 0) }
+            get { unsafe block.load(Offset.next, as: UInt.self) }
+            nonmutating set { unsafe block.store(newValue, at: Offset.next) }
         }
         var previous: UInt {
-            get { block.load(8, as: UInt.self) }
-            nonmutating set { block.store(newValue, at: 8) }
+            get { unsafe block.load(Offset.previous, as: UInt.self) }
+            nonmutating set { unsafe block.store(newValue, at: Offset.previous) }
         }
-        private var firstFree: UInt32 { block.load(16, as: UInt32.self) }
-        private var unused: UInt32 { block.load(20, as: UInt32.self) }
-        var used: UInt32 { block.load(24, as: UInt32.self) }
-        var size: UInt32 { block.load(28, as: UInt32.self) }
+        private var firstFree: UInt32 { unsafe block.load(Offset.firstFree, as: UInt32.self) }
+        private var unused: UInt32 { unsafe block.load(Offset.firstUnused, as: UInt32.self) }
+        var used: UInt32 { unsafe block.load(Offset.usedCount, as: UInt32.self) }
+        var size: UInt32 { unsafe block.load(Offset.blockSize, as: UInt32.self) }
 
         var hasRoom: Bool { firstFree != 0 || Int(unused + size) <= NamePages.pageSize }
 
         func begin(size: Int) {
-            block.clear(NamePages.headerSize)
-            block.store(UInt32(NamePages.headerSize), at: 20)
-            block.store(UInt32(size), at: 28)
+            unsafe block.clear(NamePages.headerSize)
+            unsafe block.store(UInt32(NamePages.headerSize), at: Offset.firstUnused)
+            unsafe block.store(UInt32(size), at: Offset.blockSize)
         }
 
         /// A block that nobody has; only where there is room.
         func take() -> RawBlock {
-            block.store(used + 1, at: 24)
+            unsafe block.store(used + 1, at: Offset.usedCount)
             let place = firstFree == 0 ? unused : firstFree
-            let taken = RawBlock(address: block.address + UInt(place))
+            let taken = unsafe block.slice(at: Int(place), count: Int(size))
             if firstFree == 0 {
-                block.store(place + size, at: 20)
+                unsafe block.store(place + size, at: Offset.firstUnused)
             } else {
-                block.store(taken.load(0, as: UInt32.self), at: 16)
+                unsafe block.store(taken.load(0, as: UInt32.self), at: Offset.firstFree)
             }
-            return taken
+            return unsafe taken
         }
 
         func put(_ freed: RawBlock) {
-            block.store(used - 1, at: 24)
-            freed.store(firstFree, at: 0)
-            block.store(UInt32(freed.address - block.address), at: 16)
+            unsafe block.store(used - 1, at: Offset.usedCount)
+            unsafe freed.store(firstFree, at: 0)
+            unsafe block.store(UInt32(freed.address - block.address), at: Offset.firstFree)
         }
     }
 
@@ -129,8 +141,8 @@ final class NamePages: @unchecked Sendable {
         let first = open[Int(page.size) / 8]
         page.next = first
         page.previous = 0
-        if first != 0 { Page(address: first).previous = page.block.address }
-        open[Int(page.size) / 8] = page.block.address
+        if first != 0 { Page(address: first).previous = unsafe page.block.address }
+        open[Int(page.size) / 8] = unsafe page.block.address
     }
 
     /// Takes a page out of those that have room.

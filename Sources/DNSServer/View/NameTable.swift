@@ -17,6 +17,10 @@ final class NameTable: @unchecked Sendable {
     private var used = 0
     private var removed = 0
 
+    private static var maskOffset: Int { 0 }
+    private static var slotsOffset: Int { 8 }
+    private static var slotSize: Int { 8 }
+
     private static let empty: UInt64 = 0
     private static let tombstone: UInt64 = 1
     private static let addressMask: UInt64 = 0x0000_ffff_ffff_ffff
@@ -24,22 +28,27 @@ final class NameTable: @unchecked Sendable {
     init(seed: UInt64, answers: AnswerMemory = AnswerMemory()) {
         self.seed = seed
         self.answers = answers
-        array = Atomic(Self.makeArray(slots: 1024).address)
+        array = unsafe Atomic(Self.makeArray(slots: 1024).address)
     }
 
-    deinit { RawBlock(address: array.load(ordering: .acquiring)).free() }
+    deinit { unsafe current.free() }
+
+    /// The slot array that is published now.
+    @inline(__always)
+    private var current: RawBlock { unsafe RawBlock(allocatedAt: array.load(ordering: .acquiring)) }
 
     /// An empty array; the number of slots is a power of two.
     static func makeArray(slots: Int) -> RawBlock {
-        let block = RawBlock.allocate((slots + 1) * 8)
-        block.store(UInt64(slots - 1), at: 0)
-        return block
+        let block = unsafe RawBlock.allocate(slotsOffset + slots * slotSize)
+        unsafe block.store(UInt64(slots - 1), at: maskOffset)
+        return unsafe block
     }
 
     @inline(__always)
     private static func slot(_ array: RawBlock, _ index: UInt64) -> UnsafeMutablePointer<Atomic<UInt64>> {
         // SAFETY: index is masked by the array's own mask; zeroed words are valid atomics.
-        unsafe (array.pointer + 8).assumingMemoryBound(to: Atomic<UInt64>.self) + Int(truncatingIfNeeded: index)
+        let offset = slotsOffset &+ slotSize &* Int(truncatingIfNeeded: index)
+        return unsafe array.pointer(at: offset, count: slotSize).assumingMemoryBound(to: Atomic<UInt64>.self)
     }
 
     /// Hash of a name in exact wire form.
@@ -69,19 +78,19 @@ final class NameTable: @unchecked Sendable {
     /// The node of a name, whose bytes at `name` have 16 zeros behind them. Readers: inside an epoch.
     @inline(__always)
     func find(_ name: UnsafeRawPointer, _ count: Int, _ hash: UInt64) -> NameNode? {
-        unsafe Self.find(name, count, hash, in: RawBlock(address: array.load(ordering: .acquiring)))
+        unsafe Self.find(name, count, hash, in: current)
     }
 
     /// The same in a given array of slots.
     @inline(__always)
     static func find(_ name: UnsafeRawPointer, _ count: Int, _ hash: UInt64, in array: RawBlock) -> NameNode? {
-        let mask = array.load(0, as: UInt64.self)
+        let mask = unsafe array.load(Self.maskOffset, as: UInt64.self)
         var index = hash & mask
         while true {
             let word = unsafe slot(array, index).pointee.load(ordering: .acquiring)
             if word == empty { return nil }
             if word >> 48 == hash >> 48 && word != tombstone {
-                let node = NameNode(block: RawBlock(address: UInt(word & addressMask)))
+                let node = unsafe NameNode(address: UInt(word & addressMask))
                 if node.nameLength == count, unsafe node.isSpelled(name) { return node }
             }
             index = (index &+ 1) & mask
@@ -108,7 +117,7 @@ final class NameTable: @unchecked Sendable {
         }
     }
 
-    func find(_ name: [UInt8]) -> NameNode? { find(name, in: RawBlock(address: array.load(ordering: .acquiring))) }
+    func find(_ name: [UInt8]) -> NameNode? { unsafe find(name, in: current) }
 
     /// The same in a given array of slots, filled with hashes of this table.
     func find(_ name: [UInt8], in array: RawBlock) -> NameNode? {
@@ -118,24 +127,25 @@ final class NameTable: @unchecked Sendable {
     /// Asks for the cache line of a name's first slot.
     @inline(__always)
     func prefetchAddress(_ hash: UInt64) -> UnsafeRawPointer {
-        let array = RawBlock(address: self.array.load(ordering: .acquiring))
-        return unsafe UnsafeRawPointer(Self.slot(array, hash & array.load(0, as: UInt64.self)))
+        let array = unsafe current
+        return unsafe UnsafeRawPointer(Self.slot(array, hash & array.load(Self.maskOffset, as: UInt64.self)))
     }
 
     /// The address in a name's first slot, 0 when it holds none: the second step of looking ahead.
     @inline(__always)
     func firstCandidate(_ hash: UInt64) -> UInt {
-        let array = RawBlock(address: self.array.load(ordering: .acquiring))
-        let word = unsafe Self.slot(array, hash & array.load(0, as: UInt64.self)).pointee.load(ordering: .relaxed)
+        let array = unsafe current
+        let word = unsafe Self.slot(array, hash & array.load(Self.maskOffset, as: UInt64.self)).pointee.load(
+            ordering: .relaxed)
         return word > Self.tombstone ? UInt(word & Self.addressMask) : 0
     }
 
     /// All names; while nobody changes them.
     func forEach(_ body: (NameNode) -> Void) {
-        let block = RawBlock(address: array.load(ordering: .acquiring))
-        for index in 0...block.load(0, as: UInt64.self) {
+        let block = unsafe current
+        for index in unsafe 0...block.load(Self.maskOffset, as: UInt64.self) {
             let word = unsafe Self.slot(block, index).pointee.load(ordering: .relaxed)
-            if word > Self.tombstone { body(NameNode(block: RawBlock(address: UInt(word & Self.addressMask)))) }
+            if word > Self.tombstone { unsafe body(NameNode(address: UInt(word & Self.addressMask))) }
         }
     }
 
@@ -147,7 +157,7 @@ final class NameTable: @unchecked Sendable {
         if (used + removed + 1) * 10 > slots * 6 {
             move(to: used * 10 > slots * 3 ? slots * 2 : slots, &retired, epochs)
         }
-        Self.place(node, hash, in: RawBlock(address: array.load(ordering: .acquiring)))
+        unsafe Self.place(node, hash, in: current)
         used += 1
     }
 
@@ -158,19 +168,19 @@ final class NameTable: @unchecked Sendable {
         if wanted > slots { move(to: wanted, &retired, epochs) }
     }
 
-    private var slots: Int { Int(RawBlock(address: array.load(ordering: .acquiring)).load(0, as: UInt64.self)) + 1 }
+    private var slots: Int { unsafe Int(current.load(Self.maskOffset, as: UInt64.self)) + 1 }
 
     private func move(to slots: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
-        let block = RawBlock(address: array.load(ordering: .acquiring))
-        let grown = Self.makeArray(slots: slots)
-        forEach { Self.place($0, hash(of: $0), in: grown) }
-        array.store(grown.address, ordering: .releasing)
-        retired.retire(block.address, epochs)
+        let block = unsafe current
+        let grown = unsafe Self.makeArray(slots: slots)
+        forEach { unsafe Self.place($0, hash(of: $0), in: grown) }
+        unsafe array.store(grown.address, ordering: .releasing)
+        unsafe retired.retire(block.address, epochs)
         removed = 0
     }
 
     private static func place(_ word: UInt64, _ hash: UInt64, _ block: RawBlock) {
-        let mask = block.load(0, as: UInt64.self)
+        let mask = unsafe block.load(Self.maskOffset, as: UInt64.self)
         var index = hash & mask
         while unsafe slot(block, index).pointee.load(ordering: .relaxed) != empty { index = (index &+ 1) & mask }
         unsafe slot(block, index).pointee.store(word, ordering: .releasing)
@@ -178,18 +188,18 @@ final class NameTable: @unchecked Sendable {
 
     /// Puts a name into an array that has an empty slot to spare.
     static func place(_ node: NameNode, _ hash: UInt64, in array: RawBlock) {
-        place((hash & ~addressMask) | UInt64(node.block.address), hash, array)
+        unsafe place((hash & ~addressMask) | UInt64(node.address), hash, array)
     }
 
     /// Unlinks a node; the caller retires it.
     func remove(_ node: NameNode) {
-        let block = RawBlock(address: array.load(ordering: .acquiring))
-        let mask = block.load(0, as: UInt64.self)
+        let block = unsafe current
+        let mask = unsafe block.load(Self.maskOffset, as: UInt64.self)
         var index = hash(of: node) & mask
         while true {
             let word = unsafe Self.slot(block, index).pointee.load(ordering: .relaxed)
             if word == Self.empty { return }
-            if word > Self.tombstone && UInt(word & Self.addressMask) == node.block.address {
+            if word > Self.tombstone && UInt(word & Self.addressMask) == node.address {
                 unsafe Self.slot(block, index).pointee.store(Self.tombstone, ordering: .releasing)
                 used -= 1
                 removed += 1

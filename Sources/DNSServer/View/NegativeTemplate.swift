@@ -2,12 +2,23 @@ import DNSWire
 
 /// The SOA of one zone as it is written into negative answers, with the places to patch.
 ///
-/// Layout: 0 apex length UInt16, 2 body length UInt16, 4 offset of the serial (0: fixed), 6, 8 offsets of pointers to
-/// the apex inside MNAME and RNAME (0: none), 16 body: owner pointer, type, class, TTL, RDLENGTH, RDATA; slack behind.
+/// SAFETY: `make` sizes the block for its body. The `ServedZone` owns the template and outlives all its readers.
 @safe
 struct NegativeTemplate {
     let block: RawBlock
-    static let bodyOffset = 16
+
+    /// Byte offsets of the fields, which are `UInt16` except for the body.
+    private enum Offset {
+        static var apexLength: Int { 0 }
+        static var bodyLength: Int { 2 }
+        /// Where the body has the serial; 0 if the serial is fixed.
+        static var serial: Int { 4 }
+        /// Where MNAME and RNAME have a compression pointer to the apex; 0 if they have none.
+        static var mnamePointer: Int { 6 }
+        static var rnamePointer: Int { 8 }
+        /// The SOA record in wire format, with a compression pointer as its owner.
+        static var body: Int { 16 }
+    }
 
     /// Names are in wire form; a `serial` of nil means the hour (SkyDNS).
     static func make(
@@ -40,19 +51,22 @@ struct NegativeTemplate {
         put32(timers.3)
         body[start - 2] = UInt8(truncatingIfNeeded: (body.count - start) >> 8)
         body[start - 1] = UInt8(truncatingIfNeeded: body.count - start)
-        let template = NegativeTemplate(block: .allocate(bodyOffset + body.count + 32))
-        template.block.store(UInt16(apex.count), at: 0)
-        template.block.store(UInt16(body.count), at: 2)
-        template.block.store(UInt16(serial == nil ? serialOffset : 0), at: 4)
-        template.block.store(UInt16(pointers[0]), at: 6)
-        template.block.store(UInt16(pointers[1]), at: 8)
-        template.block.copy(body, at: bodyOffset)
+        let template = unsafe NegativeTemplate(block: .allocate(Offset.body + body.count + 32))
+        unsafe template.block.store(UInt16(apex.count), at: Offset.apexLength)
+        unsafe template.block.store(UInt16(body.count), at: Offset.bodyLength)
+        unsafe template.block.store(UInt16(serial == nil ? serialOffset : 0), at: Offset.serial)
+        unsafe template.block.store(UInt16(pointers[0]), at: Offset.mnamePointer)
+        unsafe template.block.store(UInt16(pointers[1]), at: Offset.rnamePointer)
+        unsafe template.block.copy(body, at: Offset.body)
         return template
     }
 
-    @inline(__always) var apexLength: Int { Int(block.load(0, as: UInt16.self)) }
-    @inline(__always) var bodyLength: Int { Int(block.load(2, as: UInt16.self)) }
-    @inline(__always) var serialOffset: Int { Int(block.load(4, as: UInt16.self)) }
-    @inline(__always) var mnamePointer: Int { Int(block.load(6, as: UInt16.self)) }
-    @inline(__always) var rnamePointer: Int { Int(block.load(8, as: UInt16.self)) }
+    @inline(__always) var body: UnsafeRawPointer {
+        unsafe UnsafeRawPointer(block.pointer(at: Offset.body, count: bodyLength))
+    }
+    @inline(__always) var apexLength: Int { unsafe Int(block.load(Offset.apexLength, as: UInt16.self)) }
+    @inline(__always) var bodyLength: Int { unsafe Int(block.load(Offset.bodyLength, as: UInt16.self)) }
+    @inline(__always) var serialOffset: Int { unsafe Int(block.load(Offset.serial, as: UInt16.self)) }
+    @inline(__always) var mnamePointer: Int { unsafe Int(block.load(Offset.mnamePointer, as: UInt16.self)) }
+    @inline(__always) var rnamePointer: Int { unsafe Int(block.load(Offset.rnamePointer, as: UInt16.self)) }
 }

@@ -1,54 +1,84 @@
+import CDatagram
 import Glibc
 
-/// An address of malloc'ed memory with typed, unaligned access at byte offsets.
+/// Manually managed memory with typed, unaligned access at byte offsets.
 ///
-/// SAFETY: the invariants of this file: a `RawBlock` is made by `allocate`, or from an address that `allocate` made and
-/// that the epochs keep alive (see `Epochs`). Offsets come from the layouts `NameNode` and `AnswerBlock`, which compute
-/// them from lengths they stored themselves; nothing from the network is used as an offset.
-@safe
-struct RawBlock: Equatable {
+/// Like a raw pointer, a block does not keep its memory alive, and release builds do not check bounds: there it is a
+/// bare address. Debug builds also carry the size and assert that every access lies within it.
+///
+/// SAFETY: the user must guarantee that the memory is still allocated (see `Epochs`) and that offsets come from a
+/// layout that it wrote itself. Data from the network is never used as an offset unchecked.
+@unsafe
+struct RawBlock {
     let address: UInt
+    #if DEBUG
+        private let size: Int
+    #endif
 
+    /// A view of `size` bytes at an address. `size` is evaluated in debug builds only.
     @inline(__always)
-    init(address: UInt) { self.address = address }
+    init(address: UInt, size: @autoclosure () -> Int) {
+        unsafe self.address = address
+        #if DEBUG
+            unsafe self.size = size()
+        #endif
+    }
 
-    /// Zeroed memory of at least `size` octets.
+    /// The block that `allocate` returned at this address.
+    @inline(__always)
+    init(allocatedAt address: UInt) {
+        unsafe self.init(address: address, size: malloc_usable_size(UnsafeMutableRawPointer(bitPattern: address)))
+    }
+
+    /// Allocates `size` zeroed bytes.
     static func allocate(_ size: Int) -> RawBlock {
-        guard let memory = unsafe calloc(1, size) else {
-            // Without memory for an answer the process cannot go on; the kernel's overcommit makes this unreachable
-            // here.
-            preconditionFailure("regdns: out of memory")
-        }
-        return RawBlock(address: UInt(bitPattern: memory))
+        guard let memory = unsafe calloc(1, size) else { preconditionFailure("regdns: out of memory") }
+        return unsafe RawBlock(address: UInt(bitPattern: memory), size: size)
     }
 
     func free() { unsafe Glibc.free(UnsafeMutableRawPointer(bitPattern: address)) }
 
+    /// A pointer to `count` bytes at an offset.
     @inline(__always)
-    var pointer: UnsafeMutableRawPointer {
-        // SAFETY: never zero: see above.
-        unsafe UnsafeMutableRawPointer(bitPattern: address).unsafelyUnwrapped
+    func pointer(at offset: Int, count: Int) -> UnsafeMutableRawPointer {
+        #if DEBUG
+            unsafe assert(
+                offset >= 0 && count >= 0 && offset &+ count <= size,
+                unsafe "access of \(count) bytes at offset \(offset) is outside a block of \(size) bytes")
+        #endif
+        return unsafe UnsafeMutableRawPointer(bitPattern: address).unsafelyUnwrapped + offset
+    }
+
+    /// The `count` bytes at an offset, as a block with bounds of its own.
+    @inline(__always)
+    func slice(at offset: Int, count: Int) -> RawBlock {
+        unsafe RawBlock(address: UInt(bitPattern: pointer(at: offset, count: count)), size: count)
     }
 
     @inline(__always)
     func load<T: BitwiseCopyable>(_ offset: Int, as type: T.Type) -> T {
-        unsafe pointer.loadUnaligned(fromByteOffset: offset, as: type)
+        unsafe pointer(at: offset, count: MemoryLayout<T>.size).loadUnaligned(as: type)
     }
 
     @inline(__always)
     func store<T: BitwiseCopyable>(_ value: T, at offset: Int) {
-        unsafe pointer.storeBytes(of: value, toByteOffset: offset, as: T.self)
+        unsafe pointer(at: offset, count: MemoryLayout<T>.size).storeBytes(of: value, as: T.self)
     }
 
-    /// Zeroes its first octets.
-    func clear(_ count: Int) { unsafe pointer.initializeMemory(as: UInt8.self, repeating: 0, count: count) }
+    /// Zeroes the first `count` bytes.
+    func clear(_ count: Int) {
+        unsafe pointer(at: 0, count: count).initializeMemory(as: UInt8.self, repeating: 0, count: count)
+    }
 
-    /// Copies bytes in. The block must have room for them.
+    /// Copies bytes into the block.
     func copy(_ bytes: some Collection<UInt8>, at offset: Int) {
-        unsafe UnsafeMutableRawBufferPointer(start: pointer + offset, count: bytes.count).copyBytes(from: bytes)
+        let count = bytes.count
+        unsafe UnsafeMutableRawBufferPointer(start: pointer(at: offset, count: count), count: count)
+            .copyBytes(from: bytes)
     }
 
+    /// Copies bytes out of the block.
     func bytes(_ offset: Int, _ count: Int) -> [UInt8] {
-        unsafe [UInt8](UnsafeRawBufferPointer(start: pointer + offset, count: count))
+        unsafe [UInt8](UnsafeRawBufferPointer(start: pointer(at: offset, count: count), count: count))
     }
 }

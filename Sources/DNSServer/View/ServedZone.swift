@@ -91,7 +91,8 @@ package final class ServedZone: Sendable {
         markNames(table)
     }
 
-    deinit { template.block.free() }
+    // SAFETY: readers reach the template through a `ZoneTable`, which holds this zone.
+    deinit { unsafe template.block.free() }
 
     /// Adds a name with those between it and the apex, which exist without records. Returns its number.
     private static func add(
@@ -113,7 +114,7 @@ package final class ServedZone: Sendable {
     private func markNames(_ table: NameTable) {
         names.forEach { node in
             if node.isWildcard {
-                table.find(Array(node.name[2...]), in: names.slots)?.set(flag: NameNode.Flag.hasWildcard)
+                names.find(Array(node.name[2...]), table)?.set(flag: NameNode.Flag.hasWildcard)
             }
             if !authority.isKnown || authority.isConsul { node.set(flag: NameNode.Flag.unknown) }
             guard hasCuts else { return }
@@ -134,7 +135,7 @@ package final class ServedZone: Sendable {
 
     /// A name of this zone; `name` is folded.
     func find(_ name: [UInt8], _ table: NameTable) -> FileName? {
-        table.find(name, in: names.slots).map { FileName(zone: self, node: $0) }
+        names.find(name, table).map { FileName(zone: self, node: $0) }
     }
 
     /// The longest name of this zone that is `name` or above it: the apex at least.

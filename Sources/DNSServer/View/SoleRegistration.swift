@@ -54,73 +54,17 @@ extension SoleRegistration {
     }
 }
 
-/// Layout: as all up to 20; 20 octets of the SRV record's data, priority, weight and port (UInt16 each, as on the
-/// wire), 28 address, 32 slot of the lease (as all), 36 TTL.
-extension AnswerBlock {
-    static let soleSize = 40
-    /// Octets of an SRV record before its target.
-    static let serviceSize = 18
-    // As numbers, since constants of other modules cost a call each time.
-    /// OPT, under which it is kept: no question has this type.
-    private static var soleType: UInt16 { 41 }
-    static var addressType: UInt16 { 1 }
-    static var serviceType: UInt16 { 33 }
-
-    static func make(_ sole: SoleRegistration, zone: (number: UInt32, stamp: UInt32)) -> AnswerBlock {
-        let block = RawBlock.allocate(soleSize)
-        block.store(zone.number, at: 8)
-        block.store(zone.stamp, at: 12)
-        block.store(soleType, at: 16)
-        block.store(Flag.sole | Flag.authoritative, at: 18)
-        block.store(UInt16(6 + sole.nameLength).bigEndian, at: 20)
-        block.store(sole.priority.bigEndian, at: 22)
-        block.store(sole.weight.bigEndian, at: 24)
-        block.store(sole.port.bigEndian, at: 26)
-        block.store(sole.address, at: 28)
-        block.store(sole.deadlineSlot, at: 32)
-        block.store(sole.ttl, at: 36)
-        return AnswerBlock(block: block)
-    }
-
-    /// Whether it answers questions for a type.
-    @inline(__always)
-    func isFor(_ type: RRType) -> Bool {
-        let kept = self.type
-        return kept == type.rawValue
-            || kept == Self.soleType && (type.rawValue == Self.addressType || type.rawValue == Self.serviceType)
-    }
-
-    // Of a sole registration alone.
-
-    /// The length of an SRV record's data and what stands there before the target, as on the wire.
-    @inline(__always) var serviceData: UInt64 { block.load(20, as: UInt64.self) }
-    @inline(__always) var address: UInt32 { block.load(28, as: UInt32.self) }
-    @inline(__always) var soleTTL: UInt32 { block.load(36, as: UInt32.self) }
-
-    var isSole: Bool { flags & Flag.sole != 0 }
-
-    var sole: SoleRegistration {
-        func number(_ offset: Int) -> UInt16 { UInt16(bigEndian: block.load(offset, as: UInt16.self)) }
-        return SoleRegistration(
-            address: address, port: number(26), priority: number(22), weight: number(24), ttl: soleTTL,
-            deadlineSlot: deadlineSlot, nameLength: Int(number(20)) - 6)
-    }
-}
-
 extension ViewTree {
     /// The answer for a name's registration that has been put in the place of another one, where the name had such an
     /// answer: so who asks for what changes finds it as fast as the rest. It holds as long as the one before, which
     /// rests on the same zones.
     func renewedAnswer(at index: Index, _ entry: Entry) -> AnswerBlock? {
         guard let name = self[index].published else { return nil }
-        var address = name.answers
-        while address != 0, !AnswerBlock(block: RawBlock(address: address)).isSole {
-            address = AnswerBlock(block: RawBlock(address: address)).next
-        }
-        guard address != 0, members(of: index) == 1, let member = PlainMember(entry, at: index, isNear: true) else {
+        guard let before = name.soleAnswer, members(of: index) == 1,
+            let member = PlainMember(entry, at: index, isNear: true)
+        else {
             return nil
         }
-        let before = AnswerBlock(block: RawBlock(address: address))
         let sole = SoleRegistration(member, nameLength: name.nameLength, defaults)
         return .make(sole, zone: (UInt32(truncatingIfNeeded: before.zone), before.zoneStamp))
     }

@@ -33,14 +33,15 @@ struct ViewTree {
         private static let addressBits: UInt = 48
 
         fileprivate init(_ published: NameNode?, parent: Index) {
-            word = published?.block.address ?? 0
+            word = published?.address ?? 0
             up = parent
         }
 
         /// nil: this place is free.
         var published: NameNode? {
             let address = word & ((1 << Self.addressBits) - 1)
-            return address == 0 ? nil : NameNode(block: RawBlock(address: address))
+            // SAFETY: a node is retired only after its place in the tree has been cleared.
+            return unsafe address == 0 ? nil : NameNode(address: address)
         }
 
         /// The view's count of changes when something here or below has changed last.

@@ -1,9 +1,6 @@
 /// What the hot path needs of a `ZoneTable`, as memory that is read without locks or reference counts.
 ///
-/// Layout: 0 number of zones (UInt64), 8 address of the apexes' slots, 16 which lengths apexes have (256 bits), then 32
-/// octets a zone: address of its negative
-/// template (0: no such zone now), address of its names' slots, stamp (UInt32), whether its names must be looked at,
-/// as there are others than its apex, or it makes some up, or its file cannot be read (UInt32), 8 free.
+/// Layout: a header (`Offset`), then one entry per zone (`EntryOffset`).
 ///
 /// SAFETY: read inside an epoch that was entered before the address was loaded; the table that owns the memory, and the
 /// zones it points to, are released when every such epoch has been left.
@@ -11,32 +8,53 @@
 struct ZoneReader {
     let block: RawBlock
 
-    private static let lengthsOffset = 16
+    private enum Offset {
+        /// `UInt64`.
+        static var zoneCount: Int { 0 }
+        /// `UInt`: the address of the hash slots of all apexes.
+        static var apexes: Int { 8 }
+        /// A set of 256 bits: the lengths that apexes have.
+        static var apexLengths: Int { 16 }
+    }
+
+    private enum EntryOffset {
+        /// `UInt`: the address of the zone's `NegativeTemplate`; 0 if no zone has this number.
+        static var template: Int { 0 }
+        /// `UInt`: the address of the hash slots of the zone's names.
+        static var names: Int { 8 }
+        /// `UInt32`.
+        static var stamp: Int { 16 }
+        /// `UInt32`: nonzero if the zone has names besides its apex, synthesizes names, or cannot be read.
+        static var hasNames: Int { 20 }
+    }
+
     private static let headerSize = 48
     private static let entrySize = 32
 
     static func make(_ zones: [ServedZone?], _ stamps: [UInt32], _ apexes: FixedNames) -> ZoneReader {
-        let reader = ZoneReader(block: .allocate(headerSize + zones.count * entrySize))
-        reader.block.store(UInt64(zones.count), at: 0)
-        reader.block.store(apexes.slots.address, at: 8)
+        let reader = unsafe ZoneReader(block: .allocate(headerSize + zones.count * entrySize))
+        unsafe reader.block.store(UInt64(zones.count), at: Offset.zoneCount)
+        unsafe reader.block.store(apexes.slots.address, at: Offset.apexes)
         for (number, zone) in zones.enumerated() {
             guard let zone else { continue }
             let length = zone.authority.apex.count & 255
-            let lengths = reader.block.load(lengthsOffset + length / 8, as: UInt8.self)
-            reader.block.store(lengths | 1 << (length % 8), at: lengthsOffset + length / 8)
+            let lengths = unsafe reader.block.load(Offset.apexLengths + length / 8, as: UInt8.self)
+            unsafe reader.block.store(lengths | 1 << (length % 8), at: Offset.apexLengths + length / 8)
             let place = headerSize + number * entrySize
-            reader.block.store(zone.template.block.address, at: place)
-            reader.block.store(zone.names.slots.address, at: place + 8)
-            reader.block.store(stamps[number], at: place + 16)
+            unsafe reader.block.store(zone.template.block.address, at: place + EntryOffset.template)
+            unsafe reader.block.store(zone.names.slots.address, at: place + EntryOffset.names)
+            unsafe reader.block.store(stamps[number], at: place + EntryOffset.stamp)
             let saysMore = zone.names.count > 1 || zone.hasCuts || !zone.authority.isKnown
-            reader.block.store(UInt32(saysMore ? 1 : 0), at: place + 20)
+            unsafe reader.block.store(UInt32(saysMore ? 1 : 0), at: place + EntryOffset.hasNames)
         }
         return reader
     }
 
     @inline(__always)
     private func place(_ zone: Int) -> Int? {
-        guard zone >= 0 && zone < Int(truncatingIfNeeded: block.load(0, as: UInt64.self)) else { return nil }
+        guard unsafe zone >= 0 && zone < Int(truncatingIfNeeded: block.load(Offset.zoneCount, as: UInt64.self)) else {
+            return nil
+        }
         return Self.headerSize &+ zone &* Self.entrySize
     }
 
@@ -44,37 +62,38 @@ struct ZoneReader {
     @inline(__always)
     func isCurrent(zone: Int, stamp: UInt32) -> Bool {
         guard let place = place(zone) else { return false }
-        return block.load(place &+ 16, as: UInt32.self) == stamp
+        return unsafe block.load(place &+ EntryOffset.stamp, as: UInt32.self) == stamp
     }
 
     /// The template of a zone's negative answers; nil for a number that no zone has.
     @inline(__always)
     func template(_ zone: Int) -> NegativeTemplate? {
         guard let place = place(zone) else { return nil }
-        let address = block.load(place, as: UInt.self)
-        return address == 0 ? nil : NegativeTemplate(block: RawBlock(address: address))
+        let address = unsafe block.load(place &+ EntryOffset.template, as: UInt.self)
+        return unsafe address == 0 ? nil : NegativeTemplate(block: RawBlock(allocatedAt: address))
     }
 
     /// Whether there may be an apex of so many octets: of most names above a question nothing more needs to be known.
     @inline(__always)
     func mayHaveApex(ofLength length: Int) -> Bool {
-        let lengths = block.load(Self.lengthsOffset &+ (length & 255) &>> 3, as: UInt8.self)
+        let lengths = unsafe block.load(Offset.apexLengths &+ (length & 255) &>> 3, as: UInt8.self)
         return lengths &>> UInt8(truncatingIfNeeded: length & 7) & 1 != 0
     }
 
     /// The slots of all apexes.
     @inline(__always)
-    var apexes: RawBlock { RawBlock(address: block.load(8, as: UInt.self)) }
+    var apexes: RawBlock { unsafe RawBlock(allocatedAt: block.load(Offset.apexes, as: UInt.self)) }
 
     /// The slots of a zone's names, which `apexes` has told of.
     @inline(__always)
     func names(_ zone: Int) -> RawBlock {
-        RawBlock(address: block.load(Self.headerSize &+ zone &* Self.entrySize &+ 8, as: UInt.self))
+        unsafe RawBlock(
+            allocatedAt: block.load(Self.headerSize &+ zone &* Self.entrySize &+ EntryOffset.names, as: UInt.self))
     }
 
     /// Whether a zone of `apexes` has names that say more than that the zone is there.
     @inline(__always)
     func hasNames(_ zone: Int) -> Bool {
-        block.load(Self.headerSize &+ zone &* Self.entrySize &+ 20, as: UInt32.self) != 0
+        unsafe block.load(Self.headerSize &+ zone &* Self.entrySize &+ EntryOffset.hasNames, as: UInt32.self) != 0
     }
 }

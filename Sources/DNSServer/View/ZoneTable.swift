@@ -68,7 +68,8 @@ final class ZoneTable: Sendable {
         reader = ZoneReader.make(zones, stamps, apexes)
     }
 
-    deinit { reader.block.free() }
+    // SAFETY: the epochs keep a table alive while any reader can see it.
+    deinit { unsafe reader.block.free() }
 
     private static func enclosers(of zones: [ServedZone]) -> Set<[UInt8]> {
         var names: Set<[UInt8]> = []
@@ -99,8 +100,6 @@ final class ZoneTable: Sendable {
 }
 
 extension FixedNames {
-    fileprivate func find(_ name: [UInt8], _ names: NameTable) -> NameNode? { names.find(name, in: slots) }
-
     /// The longest name that is `name` or above it.
     fileprivate func closest(to name: [UInt8], _ names: NameTable) -> NameNode? {
         var rest = name

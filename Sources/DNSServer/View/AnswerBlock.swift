@@ -1,0 +1,261 @@
+import DNSWire
+import RegistryStore
+
+/// A precomputed response for one name and type: its records, and the offsets of their TTLs.
+///
+/// Layout: the header (`Offset`), then one `RecordOffset` entry per record. If the flags say so, one lease slot per
+/// record (`ownLeases`) and the extension (`ExtensionOffset`) follow. The body comes last, with TTLs that are not yet
+/// capped by a lease. A response with one address takes 56 bytes. A `SoleRegistration` uses other fields after
+/// the flags.
+///
+/// SAFETY: `make` computes every offset in the block from the sizes that it allocates. A value is valid while its owner
+/// holds it or, once published, inside the epoch in which it was loaded. Record numbers are below `recordCount`.
+@safe
+struct AnswerBlock {
+    let block: RawBlock
+
+    /// Byte offsets of the header fields.
+    enum Offset {
+        /// `UInt`: the address of the name's next answer, or 0.
+        static var next: Int { 0 }
+        /// `UInt32` each: the zone's number and its stamp.
+        static var zone: Int { 8 }
+        static var zoneStamp: Int { 12 }
+        /// `UInt16` each, from here to `bodyStart`.
+        static var type: Int { 16 }
+        static var flags: Int { 18 }
+        static var rcode: Int { 20 }
+        static var bodyLength: Int { 22 }
+        static var answerCount: Int { 24 }
+        static var authorityCount: Int { 26 }
+        static var additionalCount: Int { 28 }
+        static var bodyStart: Int { 30 }
+        /// `UInt32`: the slot of the lease that caps all records.
+        static var deadlineSlot: Int { 32 }
+        static var records: Int { 36 }
+    }
+
+    /// Byte offsets within a record's entry. Both fields are `UInt16` offsets into the body.
+    private enum RecordOffset {
+        static var ttl: Int { 0 }
+        static var end: Int { 2 }
+    }
+
+    /// Byte offsets within the extension.
+    private enum ExtensionOffset {
+        /// `UInt64`: the view's change count, or the time at which a forwarded response was cached.
+        static var stamp: Int { 0 }
+        /// `Int64`: monotonic milliseconds.
+        static var validUntil: Int { 8 }
+        /// `UInt32`: seconds.
+        static var ttlCap: Int { 16 }
+        /// `UInt16` each: the first answer and the first additional record that rotate.
+        static var firstRotating: Int { 20 }
+        static var firstRotatingAdditional: Int { 22 }
+    }
+
+    enum Flag {
+        static let authoritative: UInt16 = 1
+        static let noData: UInt16 = 2
+        static let uniformTTL: UInt16 = 4
+        static let turns: UInt16 = 8
+        static let stamped: UInt16 = 16
+        static let partial: UInt16 = 32
+        static let turnsAdditionals: UInt16 = 64
+        static let showsFew: UInt16 = 128
+        /// The records have leases of their own.
+        static let ownLeases: UInt16 = 256
+        /// There is more to look at than the fields that every block has.
+        static let extended: UInt16 = 512
+        /// Its TTLs count down.
+        static let kept: UInt16 = 2048
+        /// Nothing but its TTLs changes from one time to the next, and the body has 16 octets at least.
+        static let plain: UInt16 = 1024
+        /// It has no records: they are written from a `SoleRegistration`.
+        static let sole: UInt16 = 4096
+    }
+    /// As Consul's `udp_answer_limit`.
+    static let fewAnswers = 3
+    private static let recordSize = 4
+    private static let slotSize = 4
+    private static let extensionSize = 24
+    /// Octets of an address record: a pointer to its name, type, class, TTL, length, address.
+    static let addressSize = 16
+
+    /// The block of an answer, which whoever made it frees unless it is published. `body` has at most 65,000 octets.
+    static func make(_ answer: ComposedAnswer) -> AnswerBlock {
+        if let sole = answer.sole { return make(sole, zone: answer.zone) }
+        let flags = flags(of: answer)
+        let count = answer.records.count + answer.addresses.count
+        let bytes = answer.body.count + answer.addresses.count * addressSize
+        let slots = Offset.records + count * recordSize
+        let more = slots + (flags & Flag.ownLeases == 0 ? 0 : count * slotSize)
+        let body = more + (flags & Flag.extended == 0 ? 0 : extensionSize)
+        let result = unsafe AnswerBlock(block: .allocate(body + bytes))
+        let block = unsafe result.block
+        unsafe block.store(answer.zone.number, at: Offset.zone)
+        unsafe block.store(answer.zone.stamp, at: Offset.zoneStamp)
+        unsafe block.store(answer.type.rawValue, at: Offset.type)
+        unsafe block.store(flags, at: Offset.flags)
+        unsafe block.store(UInt16(answer.rcode.rawValue), at: Offset.rcode)
+        unsafe block.store(UInt16(bytes), at: Offset.bodyLength)
+        unsafe block.store(UInt16(answer.answerCount), at: Offset.answerCount)
+        unsafe block.store(UInt16(answer.authorityCount), at: Offset.authorityCount)
+        unsafe block.store(UInt16(answer.additionalCount), at: Offset.additionalCount)
+        unsafe block.store(UInt16(body), at: Offset.bodyStart)
+        let first = answer.records.first?.deadlineSlot ?? answer.addresses.first?.deadlineSlot
+        unsafe block.store(first ?? LeaseDeadlines.none, at: Offset.deadlineSlot)
+        unsafe block.copy(answer.body, at: body)
+        for (number, record) in answer.records.enumerated() {
+            let entry = Offset.records + number * recordSize
+            unsafe block.store(UInt16(record.ttlOffset), at: entry + RecordOffset.ttl)
+            unsafe block.store(UInt16(record.end), at: entry + RecordOffset.end)
+            if flags & Flag.ownLeases != 0 { unsafe block.store(record.deadlineSlot, at: slots + number * slotSize) }
+            unsafe block.store(record.ttl.bigEndian, at: body + record.ttlOffset)
+        }
+        for (number, record) in answer.addresses.enumerated() {
+            let entry = Offset.records + number * recordSize
+            let start = number * addressSize
+            unsafe block.store(UInt16(start + 6), at: entry + RecordOffset.ttl)
+            unsafe block.store(UInt16(start + addressSize), at: entry + RecordOffset.end)
+            if flags & Flag.ownLeases != 0 { unsafe block.store(record.deadlineSlot, at: slots + number * slotSize) }
+            // A pointer to the question's name, type A, class IN, the TTL, four octets.
+            let ttl = UInt64(record.ttl)
+            unsafe block.store((0xC00C_0001_0001_0000 | ttl >> 16).bigEndian, at: body + start)
+            unsafe block.store((ttl << 48 | 4 << 32 | UInt64(record.address)).bigEndian, at: body + start + 8)
+        }
+        if flags & Flag.extended != 0 {
+            unsafe block.store(
+                answer.viewStamp ?? UInt64(bitPattern: answer.keptSince ?? 0), at: more + ExtensionOffset.stamp)
+            unsafe block.store(answer.validUntil, at: more + ExtensionOffset.validUntil)
+            unsafe block.store(answer.uniformTTLCap ?? UInt32.max, at: more + ExtensionOffset.ttlCap)
+            unsafe block.store(UInt16(answer.turning.lowerBound), at: more + ExtensionOffset.firstRotating)
+            unsafe block.store(
+                UInt16(answer.turningAdditionals.lowerBound), at: more + ExtensionOffset.firstRotatingAdditional)
+        }
+        return result
+    }
+
+    private static func flags(of answer: ComposedAnswer) -> UInt16 {
+        var flags: UInt16 = 0
+        if answer.uniformTTLCap != nil { flags |= Flag.uniformTTL }
+        if answer.viewStamp != nil { flags |= Flag.stamped }
+        if answer.keptSince != nil { flags |= Flag.kept }
+        if answer.turning.count > 1 { flags |= Flag.turns }
+        if answer.turningAdditionals.count > 1 { flags |= Flag.turnsAdditionals }
+        if flags != 0 || answer.validUntil != .max { flags |= Flag.extended }
+        if answer.isNoData { flags |= Flag.noData }
+        if answer.isPartial { flags |= Flag.partial }
+        if answer.showsFew { flags |= Flag.showsFew }
+        if answer.records.contains(where: { $0.deadlineSlot != answer.records[0].deadlineSlot })
+            || answer.addresses.contains(where: { $0.deadlineSlot != answer.addresses[0].deadlineSlot })
+        {
+            flags |= Flag.ownLeases
+        }
+        // What is valid for a while only is looked at before it is written.
+        let others = flags & ~(Flag.extended | Flag.stamped)
+        if others == 0, answer.body.count >= 16 || !answer.addresses.isEmpty { flags |= Flag.plain }
+        if answer.authoritative { flags |= Flag.authoritative }
+        return flags
+    }
+
+    /// Octets that it has.
+    var size: Int { flags & Flag.sole != 0 ? Self.soleSize : bodyOffset + bodyBytes }
+
+    /// The same with what malloc takes beside them: 8 octets, and what is missing to a multiple of 16.
+    var octets: Int { max(32, (size + 23) & ~15) }
+
+    /// The same answer before another next one.
+    func copy(next: UInt) -> AnswerBlock {
+        let size = size
+        let result = unsafe AnswerBlock(block: .allocate(size))
+        unsafe result.block.copy(block.bytes(0, size), at: 0)
+        result.setNext(next)
+        return result
+    }
+
+    @inline(__always) var address: UInt { unsafe block.address }
+
+    /// The records in wire format, `bodyBytes` long.
+    @inline(__always) var body: UnsafeRawPointer {
+        unsafe UnsafeRawPointer(block.pointer(at: bodyOffset, count: bodyBytes))
+    }
+
+    /// Frees an answer that no reader can reach.
+    @unsafe func free() { unsafe block.free() }
+
+    /// Only before a reader can see the block.
+    func setNext(_ next: UInt) { unsafe block.store(next, at: Offset.next) }
+
+    @inline(__always) var next: UInt { unsafe block.load(Offset.next, as: UInt.self) }
+    @inline(__always) var zone: Int { unsafe Int(block.load(Offset.zone, as: UInt32.self)) }
+    @inline(__always) var zoneStamp: UInt32 { unsafe block.load(Offset.zoneStamp, as: UInt32.self) }
+    @inline(__always) var type: UInt16 { unsafe block.load(Offset.type, as: UInt16.self) }
+    @inline(__always) var flags: UInt16 { unsafe block.load(Offset.flags, as: UInt16.self) }
+    @inline(__always) var rcode: UInt16 { unsafe block.load(Offset.rcode, as: UInt16.self) }
+    @inline(__always) var bodyBytes: Int { unsafe Int(block.load(Offset.bodyLength, as: UInt16.self)) }
+    @inline(__always) var answerCount: Int { unsafe Int(block.load(Offset.answerCount, as: UInt16.self)) }
+    @inline(__always) var authorityCount: Int { unsafe Int(block.load(Offset.authorityCount, as: UInt16.self)) }
+    @inline(__always) var additionalCount: Int { unsafe Int(block.load(Offset.additionalCount, as: UInt16.self)) }
+    @inline(__always) var bodyOffset: Int { unsafe Int(block.load(Offset.bodyStart, as: UInt16.self)) }
+    /// Slot of the lease of all records, unless they have leases of their own.
+    @inline(__always) var deadlineSlot: UInt32 { unsafe block.load(Offset.deadlineSlot, as: UInt32.self) }
+
+    @inline(__always) private func more<T: BitwiseCopyable>(_ offset: Int, as type: T.Type) -> T? {
+        unsafe flags & Flag.extended == 0 ? nil : block.load(bodyOffset &- Self.extensionSize &+ offset, as: type)
+    }
+    @inline(__always) var viewStamp: UInt64 { more(ExtensionOffset.stamp, as: UInt64.self) ?? 0 }
+    /// Since when its TTLs count down; nil: they do not.
+    @inline(__always) var keptSince: Int64? {
+        flags & Flag.kept == 0 ? nil : more(ExtensionOffset.stamp, as: Int64.self)
+    }
+    @inline(__always) var validUntil: Int64 { more(ExtensionOffset.validUntil, as: Int64.self) ?? .max }
+    @inline(__always) var ttlCap: UInt32 { more(ExtensionOffset.ttlCap, as: UInt32.self) ?? .max }
+    @inline(__always) var firstTurning: Int { Int(more(ExtensionOffset.firstRotating, as: UInt16.self) ?? 0) }
+    @inline(__always) var firstTurningAdditional: Int {
+        Int(more(ExtensionOffset.firstRotatingAdditional, as: UInt16.self) ?? 0)
+    }
+
+    @inline(__always) var recordCount: Int { answerCount &+ authorityCount &+ additionalCount }
+
+    /// The offset of a record's entry.
+    @inline(__always) private func entry(_ record: Int) -> Int {
+        assert(record >= 0 && record < recordCount, "record \(record) of \(recordCount)")
+        return Offset.records &+ Self.recordSize &* record
+    }
+    @inline(__always) func ttlOffset(_ record: Int) -> Int {
+        unsafe Int(block.load(entry(record) &+ RecordOffset.ttl, as: UInt16.self))
+    }
+    @inline(__always) func end(_ record: Int) -> Int {
+        unsafe Int(block.load(entry(record) &+ RecordOffset.end, as: UInt16.self))
+    }
+    /// Where a record begins, or behind the last one.
+    @inline(__always) func start(_ record: Int) -> Int { record > 0 ? end(record &- 1) : 0 }
+    @inline(__always) func deadlineSlot(_ record: Int) -> UInt32 { slot(record, in: slots) }
+    /// Where the slots of the records begin, and how far they are from each other.
+    @inline(__always) var slots: (start: Int, step: Int) {
+        guard flags & Flag.ownLeases != 0 else { return (Offset.deadlineSlot, 0) }
+        return (Offset.records &+ Self.recordSize &* recordCount, Self.slotSize)
+    }
+    @inline(__always) func slot(_ record: Int, in slots: (start: Int, step: Int)) -> UInt32 {
+        unsafe block.load(slots.start &+ slots.step &* record, as: UInt32.self)
+    }
+    /// Seconds that a record may be cached, but for its lease.
+    @inline(__always) func ttl(_ record: Int) -> UInt32 {
+        unsafe UInt32(bigEndian: block.load(bodyOffset &+ ttlOffset(record), as: UInt32.self))
+    }
+
+    /// Whether the answer may still be given: not older than the view's change it depends on, nor than its sample.
+    @inline(__always)
+    func isCurrent(changes: @autoclosure () -> UInt64, now: Int64) -> Bool {
+        let flags = flags
+        guard flags & Flag.extended != 0 else { return true }
+        return validUntil >= now && (flags & Flag.stamped == 0 || viewStamp == changes())
+    }
+}
+
+extension AnswerBlock {
+    /// The answer at an address taken from a name's list.
+    @unsafe @inline(__always)
+    init(address: UInt) { unsafe self.init(block: RawBlock(allocatedAt: address)) }
+}
