@@ -82,6 +82,7 @@ let package = Package(
             name: "DNSServer",
             dependencies: [
                 "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "RegistryStore",
+                .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),

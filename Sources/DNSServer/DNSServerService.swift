@@ -1,4 +1,3 @@
-import Basics
 import CDatagram
 package import DNSWire
 package import Logging
@@ -61,18 +60,17 @@ package final class DNSServerService: Service {
 
     /// Binds every address, UDP and TCP, and returns them with their real ports.
     package func bind() async throws -> [SocketAddress] {
+        let slowQueries = SlowQueryQueue(engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
         let deferred = DeferredAnswers(
-            view: view, engine: try makeEngine(), forwarder: forwarder, stubs: stubs,
-            allowed: configuration.allowRecursion,
-            clock: clock,
-            udpSizes: configuration.udpSizes)
+            view: view, engine: try makeEngine(stepBudget: nil), slowQueries: slowQueries, forwarder: forwarder,
+            stubs: stubs, allowed: configuration.allowRecursion, clock: clock, udpSizes: configuration.udpSizes)
         let group = MultiThreadedEventLoopGroup.singleton
         let tcp = try await TCPServer(
             group: group, deferred: deferred, totals: totals, clock: clock,
             limits: configuration.tcp, makeEngine: { try self.makeEngine() })
         let explainer = Explainer(
-            view: view, registry: registry, engine: try makeEngine(), deferred: deferred, forwarder: forwarder,
-            stubs: stubs, clock: clock)
+            view: view, registry: registry, engine: try makeEngine(stepBudget: nil), deferred: deferred,
+            forwarder: forwarder, stubs: stubs, clock: clock)
         var bound = Bound(workers: [], tcp: tcp, channels: [], deferred: deferred, explainer: explainer)
         let ordinary = configuration.xdp.isEmpty ? nil : OrdinarySockets()
         var addresses: [SocketAddress] = []
@@ -119,7 +117,7 @@ package final class DNSServerService: Service {
             // Whoever has opened the one for datagrams has found the port.
             if !open.isEmpty { return (wanted, [try await tcp.bind(wanted, onlyIPv6: isOnlyIPv6(wanted))]) }
         } catch {
-            throw DNSServerError(flag: "--dns", value: Self.text(wanted), reason: Self.reason(error))
+            throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
         }
         let (address, channel) = try await bindTCP(tcp, wanted)
         return (address, [channel])
@@ -139,7 +137,7 @@ package final class DNSServerService: Service {
                 return (address, try await tcp.bind(address, onlyIPv6: isOnlyIPv6(wanted)))
             } catch {
                 if attempts > 0 { continue }
-                throw DNSServerError(flag: "--dns", value: Self.text(wanted), reason: Self.reason(error))
+                throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
             }
         }
     }
@@ -151,7 +149,7 @@ package final class DNSServerService: Service {
         let answerSize = configuration.udpSizes.longest
         do {
             return try UDPWorker(
-                address: Self.text(address),
+                address: address.hostPortText,
                 bind: { () throws(SystemCallError) -> any DatagramTransport in
                     let socket =
                         if let open {
@@ -165,7 +163,7 @@ package final class DNSServerService: Service {
                 engine: try makeEngine(), deferred: deferred, totals: totals,
                 clock: clock, logger: logger)
         } catch let error as SystemCallError {
-            throw DNSServerError(flag: "--dns", value: Self.text(address), reason: "\(error)")
+            throw DNSServerError(flag: "--dns", value: address.hostPortText, reason: "\(error)")
         }
     }
 
@@ -198,8 +196,12 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// - Parameter sizes: bounds for answers over UDP; nil: those of the configuration.
-    private func makeEngine(_ sizes: UDPSizes? = nil) throws -> EngineBox {
+    /// - Parameters:
+    ///   - sizes: limits for UDP responses; nil for the configured ones.
+    ///   - stepBudget: see `AnswerEngine.stepBudget`.
+    private func makeEngine(
+        _ sizes: UDPSizes? = nil, stepBudget: Int? = AnswerEngine.inlineStepBudget
+    ) throws -> EngineBox {
         guard
             let engine = AnswerEngine(
                 view: view, deadlines: registry.deadlines, stubs: stubs, kept: forwarder.kept,
@@ -210,12 +212,9 @@ package final class DNSServerService: Service {
                 reason: "more than \(Epochs.readersMax) threads and event loops in all; use fewer threads or addresses")
         }
         let box = EngineBox(engine, taps: configuration.taps.map { $0.makeRing() })
+        box.value.stepBudget = stepBudget
         latencies.withLock { $0.append(box.latency) }
         return box
-    }
-
-    private static func text(_ address: SocketAddress) -> String {
-        HostPort.text(address.ipAddress ?? "?", address.port ?? 0)
     }
 
     private static func reason(_ error: any Error) -> String {
@@ -300,6 +299,7 @@ package final class DNSServerService: Service {
         guard let bound = bound.withLock({ $0 }) else { return [] }
         let tcp = bound.tcp.counters
         let deferred = bound.deferred.counts
+        let slow = bound.deferred.slowQueries.counts
         let xdp = bound.xdp.map(\.counts)
         return [
             (
@@ -351,6 +351,12 @@ package final class DNSServerService: Service {
             (
                 "deferred_refused_total",
                 "DNS questions answered SERVFAIL since too many waited for other servers already.", deferred.refused
+            ),
+            ("slow_queries_waiting", "DNS queries waiting for the slow-query thread.", UInt64(slow.waiting)),
+            ("slow_queries_total", "DNS queries handed to the slow-query thread.", slow.submitted),
+            (
+                "slow_queries_rejected_total",
+                "Slow DNS queries answered with SERVFAIL because their queue was full or they timed out.", slow.rejected
             ),
         ]
     }

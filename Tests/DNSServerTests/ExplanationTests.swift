@@ -18,7 +18,8 @@ struct ExplanationTests {
             monotonicMilliseconds: { time.milliseconds }, unixMilliseconds: { 1_700_000_000_000 + time.milliseconds })
         let forwarder = forwarder(to: [])
         let deferred = DeferredAnswers(
-            view: server.view, engine: try engine(), forwarder: forwarder, stubs: nil, allowed: allowed, clock: clock,
+            view: server.view, engine: try engine(), slowQueries: try server.slowQueries(), forwarder: forwarder,
+            stubs: nil, allowed: allowed, clock: clock,
             udpSizes: UDPSizes())
         let explainer = Explainer(
             view: server.view, registry: server.registry, engine: try engine(), deferred: deferred,

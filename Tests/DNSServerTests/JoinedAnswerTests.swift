@@ -75,7 +75,8 @@ import Testing
             }
         }
         let deferred = DeferredAnswers(
-            view: harness.view, engine: try harness.anotherReader().engine, forwarder: forwarder(to: []), stubs: nil,
+            view: harness.view, engine: try harness.anotherReader().engine, slowQueries: try harness.slowQueries(),
+            forwarder: forwarder(to: []), stubs: nil,
             allowed: [], clock: .system, udpSizes: UDPSizes())
         let worker = try UDPWorker(
             address: "here", bind: { () throws(SystemCallError) -> any DatagramTransport in socket },

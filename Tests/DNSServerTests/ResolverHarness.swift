@@ -14,7 +14,8 @@ struct ResolverHarness: Sendable {
     static func run(_ forwarder: Forwarder, _ body: (ResolverHarness) async throws -> Void) async throws {
         let server = try ViewHarness { $0.forwards = true }
         let deferred = DeferredAnswers(
-            view: server.view, engine: try server.anotherReader().engine, forwarder: forwarder, stubs: nil,
+            view: server.view, engine: try server.anotherReader().engine, slowQueries: try server.slowQueries(),
+            forwarder: forwarder, stubs: nil,
             allowed: [try #require(ClientNetwork(octets: [127, 0, 0, 0], prefixLength: 8))], clock: .system,
             udpSizes: UDPSizes())
         try await withThrowingTaskGroup(of: Void.self) { group in

@@ -43,7 +43,8 @@ import Testing
         let harness = try ViewHarness()
         try harness.put("/skydns/local/skydns/web/a", #"{"host":"192.0.2.1"}"#)
         let deferred = DeferredAnswers(
-            view: harness.view, engine: try harness.anotherReader().engine, forwarder: forwarder(to: []), stubs: nil,
+            view: harness.view, engine: try harness.anotherReader().engine, slowQueries: try harness.slowQueries(),
+            forwarder: forwarder(to: []), stubs: nil,
             allowed: [], clock: .system, udpSizes: UDPSizes())
         let sockets = Sockets()
         let worker = try UDPWorker(

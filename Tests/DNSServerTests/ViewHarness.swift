@@ -24,8 +24,6 @@ final class ViewHarness: @unchecked Sendable {
     ) throws {
         self.udpSizes = udpSizes
         let time = Time()
-        let clock = RegistryClock(
-            monotonicMilliseconds: { time.milliseconds }, unixMilliseconds: { 1_700_000_000_000 + time.milliseconds })
         let name = try OwnerName(domain)
         var configuration = ViewConfiguration(Tenant(.default, domain: name))
         configuration.forwards = false
@@ -33,7 +31,7 @@ final class ViewHarness: @unchecked Sendable {
         let tenants = [configuration.tenant] + configuration.otherTenants
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: name, tenants: tenants.map { ($0.namespace, $0.domains) }),
-            node: "test", origin: 1, clock: clock, isMirror: isMirror)
+            node: "test", origin: 1, clock: time.clock, isMirror: isMirror)
         view = DNSView(configuration: configuration, layout: registry.layout, seed: 7, answerOctets: answerOctets)
         if let observer { registry.addObserver(observer) }
         registry.addObserver(view)
@@ -60,12 +58,23 @@ final class ViewHarness: @unchecked Sendable {
     /// The same registry and view, read by another engine: one per task.
     func anotherReader() throws -> ViewHarness { try ViewHarness(sharing: self) }
 
+    /// A slow-query queue with an engine of its own, on the harness's clock.
+    func slowQueries() throws -> SlowQueryQueue {
+        SlowQueryQueue(engine: try anotherReader().engine, totals: EngineTotals(), clock: time.clock)
+    }
+
     enum HarnessError: Error { case noReader, silence, deferred }
 
     final class Time: Sendable {
         private let value = Mutex<Int64>(1_000_000)
         var milliseconds: Int64 { value.withLock { $0 } }
         func advance(_ by: Int64) { value.withLock { $0 += by } }
+
+        var clock: RegistryClock {
+            RegistryClock(
+                monotonicMilliseconds: { self.milliseconds },
+                unixMilliseconds: { 1_700_000_000_000 + self.milliseconds })
+        }
     }
     let time: Time
 

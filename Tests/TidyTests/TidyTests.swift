@@ -16,9 +16,8 @@ struct TidyTests {
         ],
         "DNSClient": ["DNSWire", "NIOCore", "NIOPosix"],
         "DNSServer": [
-            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "RegistryStore", "Glibc", "Logging",
-            "NIOConcurrencyHelpers", "NIOCore",
-            "NIOPosix", "ServiceLifecycle", "Synchronization",
+            "Basics", "CDatagram", "CXDP", "DNSClient", "DNSWire", "RegistryStore", "DequeModule", "Dispatch", "Glibc",
+            "Logging", "NIOConcurrencyHelpers", "NIOCore", "NIOPosix", "ServiceLifecycle", "Synchronization",
         ],
         "Persistence": [
             "CSQLite", "Basics", "RegistryStore", "Dispatch", "Glibc", "Logging", "Synchronization",

@@ -13,7 +13,7 @@ extension AnswerEngine {
         counters.composed &+= 1
         switch view.resolve(
             foldedName(parsed), parsed.qtype, client: client, deadlines: deadlines, now: now,
-            unixSeconds: unixSeconds, externals: externals, zones: &zones, notes: notes)
+            unixSeconds: unixSeconds, externals: externals, stepBudget: stepBudget, zones: &zones, notes: notes)
         {
         case .published(let block): return unsafe write(block, parsed, query, out, capacity, limit)
         case .composed(let block):
@@ -28,6 +28,9 @@ extension AnswerEngine {
             deferral = .forward
         case .failure(let why): return unsafe failure(.servFail, why, parsed, query, length, out, capacity)
         case .external(let missing): deferral = .external(missing)
+        case .slow(let priority):
+            counters.composed &-= 1
+            deferral = .slow(priority)
         }
         return -1
     }

@@ -15,12 +15,17 @@ struct AnswerEngine: ~Copyable {
         case forward
         case external(Set<ExternalQuestion>)
         case stub
+        /// Composing the response would exceed `stepBudget`.
+        case slow(SlowQueryQueue.Priority)
     }
 
     enum Transport {
         case udp
         case tcp
     }
+
+    /// The `stepBudget` of threads that serve clients: a few hundred microseconds of work.
+    static let inlineStepBudget = 64
 
     let view: DNSView
     let table: NameTable
@@ -48,6 +53,8 @@ struct AnswerEngine: ~Copyable {
     /// Whether some domains are for some clients alone.
     private let isGuarded: Bool
     let version: [UInt8]
+    /// How many names a query may visit before it is deferred as slow; nil for no limit.
+    var stepBudget: Int?
     var deferral: Deferral?
     var counters = EngineCounters()
     /// Time of the batch: monotonic milliseconds and Unix seconds.

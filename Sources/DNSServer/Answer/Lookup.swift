@@ -65,6 +65,10 @@ struct Lookup {
     var hasLostName = false
     /// Names of the tree that were looked at.
     var steps = 0
+    /// How many names the calling thread can afford to visit; nil for no limit.
+    var stepBudget: Int?
+    /// Set when a walk was skipped because of `stepBudget`. The result is then incomplete and must be discarded.
+    var slowPriority: SlowQueryQueue.Priority?
     /// Whether the registry is filled, and somebody vouches for what it holds.
     var knowsRegistry = true
     /// What the forwarders must be asked first.
@@ -143,6 +147,13 @@ extension Lookup {
     private static let stepsMax = 16 * ViewTree.namesAtOnce
 
     var hasStepsLeft: Bool { steps < Self.stepsMax }
+
+    /// Whether `count` more steps fit into the step budget. If not, marks the lookup as slow.
+    mutating func canAfford(steps count: Int, priority: SlowQueryQueue.Priority = .high) -> Bool {
+        guard let stepBudget else { return true }
+        if slowPriority == nil, steps + count > stepBudget { slowPriority = priority }
+        return slowPriority == nil
+    }
 }
 
 /// How a question is answered.

@@ -58,6 +58,7 @@ extension Resolver {
             lookup.showsPart()
             return []
         }
+        guard canWalk(below: node, &lookup) else { return [] }
         guard let part = look(&lookup, { $0.members(below: node) }) else {
             lookup.hasLostName = true
             return []

@@ -80,6 +80,7 @@ extension Resolver {
 
     /// The data of a record set. Of one that no message can hold, a part: another one from question to question.
     func data(_ set: ServedZone.RecordSet, of zone: ServedZone, _ lookup: inout Lookup) -> [[UInt8]] {
+        guard lookup.canAfford(steps: set.count) else { return [] }
         guard set.count > ViewTree.sampleMembers else { return (0..<set.count).map { zone.rdata(set, $0) } }
         lookup.showsPart()
         let start = Int.random(in: 0..<set.count)

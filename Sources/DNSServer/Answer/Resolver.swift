@@ -22,6 +22,12 @@ struct Resolver {
         return result
     }
 
+    /// Whether a walk over the registrations at and below a node fits into the step budget. Checked before the walk.
+    func canWalk(below node: NameNode, priority: SlowQueryQueue.Priority = .high, _ lookup: inout Lookup) -> Bool {
+        guard lookup.stepBudget != nil else { return true }
+        return lookup.canAfford(steps: view.look { $0.memberCount(of: node) }, priority: priority)
+    }
+
     // MARK: names and zones
 
     /// What there is at one name: registrations, records of its zone's file, or both.

@@ -10,6 +10,7 @@ extension Resolver {
         var authoritative = false
         if let address = ReverseName.address(lookup.question) {
             let (entries, isWhole) = view.entries(at: address)
+            guard lookup.canAfford(steps: entries.count, priority: .low) else { return .sections(Sections(), nil) }
             if !isWhole { lookup.showsPart() }
             for entry in entries {
                 guard isTold(entry, lookup), let registration = entry.registration,

@@ -118,7 +118,7 @@ extension Resolver {
 
     /// `_S._tcp.<domain>` and `_S._udp.<domain>` of the services right below the domain, within the bound of samples.
     private func browsedServices(domain: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
-        guard let top = node(of: domain) else { return [] }
+        guard let top = node(of: domain), canWalk(below: top, &lookup) else { return [] }
         let instances = look(&lookup) { $0.instances(below: top) }
         if !instances.isWhole { lookup.showsPart() }
         var found = Set<[UInt8]>()

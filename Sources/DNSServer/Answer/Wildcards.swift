@@ -52,6 +52,9 @@ extension Resolver {
             guard exactPlace(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
             return .sections(Sections(), nil)
         }
+        guard canWalk(below: base, priority: pattern.isOfAll ? .high : .low, &lookup) else {
+            return .sections(Sections(), nil)
+        }
         lookup.dependsOnOthers = true
         lookup.notes?.notePattern()
         var members: [Member] = []

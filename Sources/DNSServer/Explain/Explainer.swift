@@ -66,6 +66,8 @@ final class Explainer: Sendable {
             case nil: return answer
             case .external(let missing): known.merge(await deferred.answers(to: missing)) { $1 }
             case .forward, .stub: return await ask(query, notes, client)
+            // This engine has no step budget.
+            case .slow: return deferred.failure(.servFail, nil, Self.deferred(query))
             }
         }
         return deferred.failure(.servFail, nil, Self.deferred(query))

@@ -13,9 +13,11 @@ struct DeferredQuery: Sendable {
     }
 
     let bytes: [UInt8]
-    let deferral: AnswerEngine.Deferral
+    var deferral: AnswerEngine.Deferral
     let transport: AnswerEngine.Transport
     let path: Path
+    /// Set once the query has turned out to be slow: it is then always composed on the slow-query thread.
+    var slowPriority: SlowQueryQueue.Priority?
     private let start = ContinuousClock.now
 
     /// Since it left its thread.
@@ -38,7 +40,7 @@ struct DeferredQuery: Sendable {
     }
 }
 
-/// Answers deferred questions: forwards, or asks for the external parts and composes again.
+/// Answers deferred queries: forwards them, resolves their external targets, or hands them to the slow-query thread.
 final class DeferredAnswers: Sendable {
     /// Questions waiting or being asked at most; more are answered SERVFAIL at once.
     static let inFlightMax = 8192
@@ -47,6 +49,7 @@ final class DeferredAnswers: Sendable {
 
     private let view: DNSView
     private let engine: Mutex<EngineBox>
+    let slowQueries: SlowQueryQueue
     private let forwarder: Forwarder
     private let stubs: StubMatcher?
     private let clock: RegistryClock
@@ -60,12 +63,13 @@ final class DeferredAnswers: Sendable {
     private let continuation: AsyncStream<DeferredQuery>.Continuation
 
     init(
-        view: DNSView, engine: EngineBox, forwarder: Forwarder, stubs: StubMatcher?, allowed: [ClientNetwork],
-        clock: RegistryClock, udpSizes: UDPSizes
+        view: DNSView, engine: EngineBox, slowQueries: SlowQueryQueue, forwarder: Forwarder, stubs: StubMatcher?,
+        allowed: [ClientNetwork], clock: RegistryClock, udpSizes: UDPSizes
     ) {
         self.view = view
         isTapped = engine.isTapped
         self.engine = Mutex(engine)
+        self.slowQueries = slowQueries
         self.forwarder = forwarder
         self.stubs = stubs
         forwarder.kept.clients = allowed
@@ -81,6 +85,7 @@ final class DeferredAnswers: Sendable {
 
     /// Takes a question from a hot-path thread; never blocks.
     func submit(_ query: DeferredQuery) {
+        if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
         guard inFlight.add(1, ordering: .relaxed).newValue <= Self.inFlightMax else {
             inFlight.subtract(1, ordering: .relaxed)
             refusedAtBound.add(1, ordering: .relaxed)
@@ -88,6 +93,25 @@ final class DeferredAnswers: Sendable {
             return
         }
         continuation.yield(query)
+    }
+
+    /// Uses no task and no in-flight slot, so that slow queries and forwarded ones cannot starve each other.
+    private func submitSlow(_ query: DeferredQuery, _ priority: SlowQueryQueue.Priority) {
+        slowQueries.submit(priority) { engine in
+            guard let engine else { return query.reply(self.failure(.servFail, nil, query)) }
+            let (answer, deferral) = self.run(engine) {
+                $0.answer(query.bytes, transport: query.transport, client: query.client)
+            }
+            if let deferral {
+                var query = query
+                query.deferral = deferral
+                query.slowPriority = priority
+                return self.submit(query)
+            }
+            query.reply(answer)
+            engine.latency.add(query.age, answers: 1)
+            self.note(query, answer)
+        }
     }
 
     /// Whose questions for other names are forwarded from now on.
@@ -186,8 +210,8 @@ final class DeferredAnswers: Sendable {
         var missing = first
         for _ in 0..<Self.roundsMax {
             known.merge(await answers(to: missing)) { $1 }
-            let (answer, more) = second(query, known)
-            guard let more else { return answer }
+            let (answer, deferral) = await composeAgain(query, known)
+            guard case .external(let more) = deferral else { return answer }
             missing = more
         }
         return failure(.servFail, nil, query)
@@ -206,21 +230,28 @@ final class DeferredAnswers: Sendable {
         return answers
     }
 
-    /// Composes with what is known; the questions that are still missing, if any.
-    private func second(
-        _ query: DeferredQuery, _ known: [ExternalQuestion: ExternalAnswer]
-    ) -> ([UInt8], Set<ExternalQuestion>?) {
-        var missing: Set<ExternalQuestion>?
-        let now = clock.monotonicMilliseconds()
-        let seconds = clock.unixMilliseconds() / 1000
-        let answer = engine.withLock { engine in
-            engine.value.enter(now: now, unixSeconds: seconds)
-            defer { engine.value.leave() }
-            let length = engine.answer(query.bytes, externals: known, transport: query.transport, client: query.client)
-            if length < 0, case .external(let more) = engine.value.deferral { missing = more }
-            return engine.answerBytes(length)
+    /// A response, or the reason why there is none yet.
+    private typealias Outcome = (answer: [UInt8], deferral: AnswerEngine.Deferral?)
+
+    /// Composes the response with the external answers that are known so far.
+    private func composeAgain(_ query: DeferredQuery, _ known: [ExternalQuestion: ExternalAnswer]) async -> Outcome {
+        @Sendable func compose(with engine: EngineBox) -> Outcome {
+            run(engine) { $0.answer(query.bytes, externals: known, transport: query.transport, client: query.client) }
         }
-        return (answer, missing)
+        guard let priority = query.slowPriority else { return engine.withLock { compose(with: $0) } }
+        return await withCheckedContinuation { continuation in
+            slowQueries.submit(priority) { engine in
+                continuation.resume(returning: engine.map(compose) ?? (self.failure(.servFail, nil, query), nil))
+            }
+        }
+    }
+
+    /// Calls one of an engine's `answer` methods inside an epoch.
+    private func run(_ engine: EngineBox, _ answer: (EngineBox) -> Int) -> Outcome {
+        engine.value.enter(now: clock.monotonicMilliseconds(), unixSeconds: clock.unixMilliseconds() / 1000)
+        defer { engine.value.leave() }
+        let length = answer(engine)
+        return (engine.answerBytes(length), length < 0 ? engine.value.deferral : nil)
     }
 
     private func parsed(_ query: DeferredQuery) -> ParsedQuery {

@@ -14,14 +14,16 @@ extension DNSView {
         /// Ours, but what there is cannot be told now.
         case failure(ExtendedErrorCode)
         case external(Set<ExternalQuestion>)
+        /// The response needs more work than the step budget allows.
+        case slow(SlowQueryQueue.Priority)
     }
 
     /// Answers a folded question from the tree, and publishes the answer where it may be kept. Inside an epoch: `zones`
     /// becomes the table whose numbers the reply has. `client` may ask for the question's domain.
     func resolve(
         _ question: [UInt8], _ type: RRType, client: ClientAddress, deadlines: LeaseDeadlines, now: Int64,
-        unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], zones: inout ZoneReader,
-        notes: AnswerNotes? = nil
+        unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
+        zones: inout ZoneReader, notes: AnswerNotes? = nil
     ) -> Reply {
         var isLast = false
         while true {
@@ -30,6 +32,7 @@ extension DNSView {
             var lookup = Lookup(
                 question: question, type: type, client: client, tenant: domains.tenant(ofQuestion: question),
                 deadlines: deadlines, now: now, unixSeconds: unixSeconds, externals: externals)
+            lookup.stepBudget = stepBudget
             if let notes {
                 notes.begin()
                 lookup.notes = notes
@@ -39,6 +42,7 @@ extension DNSView {
             let resolver = self.resolver(base, &lookup)
             if !lookup.knowsRegistry, resolver.isOfRegistry(question) { return .failure(.notReady) }
             let resolution = resolver.resolve(&lookup)
+            if let priority = lookup.slowPriority { return .slow(Self.isKept(type) ? priority : .low) }
             // Of what rests on several looks, one may be older than a change and the next one younger.
             if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {
                 isLast = true

@@ -1,0 +1,100 @@
+import DNSWire
+import Dispatch
+import Logging
+import NIOCore
+import RegdnsTestKit
+import RegistryStore
+import Synchronization
+import Testing
+
+@testable import DNSServer
+
+/// Expensive queries leave the thread that received them.
+@Suite struct SlowQueryTests {
+    /// 200 services with one instance each on one address, and a service with 100 IPv6 instances.
+    private static func populatedView() throws -> ViewHarness {
+        let server = try ViewHarness()
+        for number in 0..<200 { try server.register("s\(number)", "i\(number)", host: .ipv4(0x0A00_0001)) }
+        for number in 0..<100 { try server.put("/skydns/local/skydns/big/i\(number)", #"{"host":"fd00::\#(number)"}"#) }
+        return server
+    }
+
+    @Test(
+        "A query that exceeds the step budget is deferred before it walks the tree",
+        arguments: [
+            ("r7.*.skydns.local", .a, .low), ("*.*.skydns.local", .srv, .low), ("any.skydns.local", .txt, .high),
+            ("big.skydns.local", .aaaa, .high), ("skydns.local", RRType(rawValue: 65_280), .low),
+            ("_services._dns-sd._udp.skydns.local", .ptr, .high), ("1.0.0.10.in-addr.arpa", .ptr, .low),
+            ("s7.skydns.local", .a, nil), ("*.s7.skydns.local", .txt, nil), ("missing.skydns.local", .a, nil),
+        ] as [(String, RRType, SlowQueryQueue.Priority?)])
+    func deferral(name: String, type: RRType, priority: SlowQueryQueue.Priority?) throws {
+        let server = try Self.populatedView()
+        server.engine.value.stepBudget = AnswerEngine.inlineStepBudget
+        let answer = try? server.ask(name, type)
+        var deferred: SlowQueryQueue.Priority?
+        if case .slow(let found) = server.engine.value.deferral { deferred = found }
+        #expect(deferred == priority)
+        #expect((answer == nil) == (priority != nil))
+    }
+
+    @Test("A response that the slow-query thread has cached is served inline")
+    func cachedResponse() throws {
+        let server = try Self.populatedView()
+        server.engine.value.stepBudget = AnswerEngine.inlineStepBudget
+        let composed = try server.anotherReader().ask("big.skydns.local", .aaaa, tcp: true)
+        #expect(composed.answers.count == 100)
+        #expect(try server.ask("big.skydns.local", .aaaa, tcp: true).texts == composed.texts)
+    }
+
+    @Test("The server answers slow queries over UDP and counts each once")
+    func overUDP() async throws {
+        let harness = try Self.populatedView()
+        let configuration = DNSServerConfiguration(
+            listen: [try SocketAddress(ipAddress: "127.0.0.1", port: 0)], threads: 1, view: harness.view.configuration,
+            allowRecursion: [], version: "test")
+        let service = DNSServerService(
+            configuration: configuration, registry: harness.registry, clock: harness.time.clock,
+            forwarder: forwarder(to: []), stubs: nil, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+        let client = forwarder(to: try await service.bind())
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await service.run() }
+            defer { group.cancelAll() }
+            guard case .records(let records) = await client.lookup(name: try DomainName("i7.*.skydns.local"), type: .a)
+            else { throw ViewHarness.HarnessError.silence }
+            #expect(records.map(\.rdata) == [[10, 0, 0, 1]])
+            #expect(service.transportCounts.first { $0.name == "slow_queries_total" }?.value == 1)
+            await eventually("the query and its response are counted once") {
+                service.totals.values.count { ["queries", "answered"].contains($0.name) && $0.value == 1 } == 2
+            }
+        }
+    }
+
+    @Test("High priority goes first; a full queue and a timeout reject the job")
+    func queueLimits() async throws {
+        let server = try ViewHarness()
+        let queue = try server.slowQueries()
+        let log = JobLog()
+        let gate = DispatchSemaphore(value: 0)
+        queue.submit(.low) { _ in gate.wait() }
+        await eventually("the first job runs") { queue.counts.waiting == 0 }
+        queue.submit(.high, log.job("expired"))
+        server.time.advance(SlowQueryQueue.timeoutMilliseconds + 1)
+        for _ in 0..<SlowQueryQueue.lowLimit { queue.submit(.low, log.job("low")) }
+        queue.submit(.low, log.job("overflow"))
+        queue.submit(.high, log.job("high"))
+        gate.signal()
+        await eventually("all jobs have run") { log.lines.count == SlowQueryQueue.lowLimit + 3 }
+        #expect(log.lines.prefix(4) == ["overflow rejected", "expired rejected", "high ran", "low ran"])
+        #expect(queue.counts.rejected == 2)
+    }
+
+    private final class JobLog: Sendable {
+        private let entries = Mutex<[String]>([])
+
+        var lines: [String] { entries.withLock { $0 } }
+
+        func job(_ name: String) -> SlowQueryQueue.Job {
+            { engine in self.entries.withLock { $0.append("\(name) \(engine == nil ? "rejected" : "ran")") } }
+        }
+    }
+}
