@@ -17,10 +17,10 @@ extension AnswerBlock {
     }
 
     static let soleSize = 40
-    /// Octets of an SRV record before its target.
+    /// The size of an SRV record without its target.
     static let serviceSize = 18
     // As numbers, since constants of other modules cost a call each time.
-    /// OPT, under which it is kept: no question has this type.
+    /// The block is stored under type OPT, which no query can have.
     private static var soleType: UInt16 { 41 }
     static var addressType: UInt16 { 1 }
     static var serviceType: UInt16 { 33 }
@@ -41,7 +41,7 @@ extension AnswerBlock {
         return unsafe AnswerBlock(block: block)
     }
 
-    /// Whether it answers questions for a type.
+    /// Whether the block answers queries of this type.
     @inline(__always)
     func isFor(_ type: RRType) -> Bool {
         let kept = self.type

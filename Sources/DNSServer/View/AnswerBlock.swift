@@ -69,7 +69,7 @@ struct AnswerBlock {
         static let extended: UInt16 = 512
         /// Its TTLs count down.
         static let kept: UInt16 = 2048
-        /// Nothing but its TTLs changes from one time to the next, and the body has 16 octets at least.
+        /// Only the TTLs differ between responses, and the body has at least 16 bytes.
         static let plain: UInt16 = 1024
         /// It has no records: they are written from a `SoleRegistration`.
         static let sole: UInt16 = 4096
@@ -79,10 +79,10 @@ struct AnswerBlock {
     private static let recordSize = 4
     private static let slotSize = 4
     private static let extensionSize = 24
-    /// Octets of an address record: a pointer to its name, type, class, TTL, length, address.
+    /// The size of an A record: a pointer to its name, then type, class, TTL, length and address.
     static let addressSize = 16
 
-    /// The block of an answer, which whoever made it frees unless it is published. `body` has at most 65,000 octets.
+    /// Allocates the block of an answer, whose body has at most 65,000 bytes. The caller frees or publishes it.
     static func make(_ answer: ComposedAnswer) -> AnswerBlock {
         if let sole = answer.sole { return make(sole, zone: answer.zone) }
         let flags = flags(of: answer)
@@ -119,7 +119,7 @@ struct AnswerBlock {
             unsafe block.store(UInt16(start + 6), at: entry + RecordOffset.ttl)
             unsafe block.store(UInt16(start + addressSize), at: entry + RecordOffset.end)
             if flags & Flag.ownLeases != 0 { unsafe block.store(record.deadlineSlot, at: slots + number * slotSize) }
-            // A pointer to the question's name, type A, class IN, the TTL, four octets.
+            // A pointer to the query name, type A, class IN, the TTL, RDLENGTH 4 and the address.
             let ttl = UInt64(record.ttl)
             unsafe block.store((0xC00C_0001_0001_0000 | ttl >> 16).bigEndian, at: body + start)
             unsafe block.store((ttl << 48 | 4 << 32 | UInt64(record.address)).bigEndian, at: body + start + 8)
@@ -159,13 +159,13 @@ struct AnswerBlock {
         return flags
     }
 
-    /// Octets that it has.
+    /// The size in bytes.
     var size: Int { flags & Flag.sole != 0 ? Self.soleSize : bodyOffset + bodyBytes }
 
-    /// The same with what malloc takes beside them: 8 octets, and what is missing to a multiple of 16.
+    /// The size with malloc's overhead: an 8-byte header, and padding to a multiple of 16.
     var octets: Int { max(32, (size + 23) & ~15) }
 
-    /// The same answer before another next one.
+    /// A copy of this answer that links to `next`.
     func copy(next: UInt) -> AnswerBlock {
         let size = size
         let result = unsafe AnswerBlock(block: .allocate(size))
@@ -184,7 +184,7 @@ struct AnswerBlock {
     /// Frees an answer that no reader can reach.
     @unsafe func free() { unsafe block.free() }
 
-    /// Only before a reader can see the block.
+    /// Call this only before the block is published.
     func setNext(_ next: UInt) { unsafe block.store(next, at: Offset.next) }
 
     @inline(__always) var next: UInt { unsafe block.load(Offset.next, as: UInt.self) }
