@@ -1,7 +1,10 @@
 import DNSWire
+import Dispatch
 import Logging
 import Memberlist
+import RegdnsTestKit
 import RegistryStore
+import Synchronization
 import Testing
 
 @testable import Replication
@@ -13,13 +16,16 @@ private struct ReplicatedNode: Sendable {
     let node: GossipNode
     private let running: Task<Void, Never>
 
-    static func start(_ name: String, expectsPeers: Bool, key: GossipKey?) async throws -> ReplicatedNode {
+    static func start(
+        _ name: String, expectsPeers: Bool, key: GossipKey?, clock: RegistryClock = .system,
+        vouch: @escaping @Sendable (Int64) -> Void = { _ in }
+    ) async throws -> ReplicatedNode {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
-        let registry = Registry(layout: layout, node: name, origin: .random(in: 1 ... .max))
+        let registry = Registry(layout: layout, node: name, origin: .random(in: 1 ... .max), clock: clock)
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let service = ReplicationService(
-            ReplicatorSettings(node: name, expectsPeers: expectsPeers), registry: registry, clock: .system,
-            sync: SyncStreams(registry: registry, node: name), logger: logger)
+            ReplicatorSettings(node: name, expectsPeers: expectsPeers), registry: registry, clock: clock,
+            sync: SyncStreams(registry: registry, node: name), logger: logger, vouch: vouch)
         var settings = GossipSettings(name: NodeName(name), bind: GossipAddress(127, 0, 0, 1, port: 0))
         settings.timing = .quick
         settings.meta = MemberTags.encode(ReplicationTags.tags(origin: registry.origin))
@@ -54,8 +60,58 @@ private struct ReplicatedNode: Sendable {
     }
 }
 
+/// Holds the store during a merge for ten seconds of a virtual clock, which blocks the replicator's tick.
+private final class SlowMerge: RegistryObserver {
+    let clock = VirtualClock()
+    /// Whether the DNS could serve the whole time; nil before the merge.
+    let keptServing = Mutex<Bool?>(nil)
+    private let deadline = Atomic<Int64>(0)
+    private let extended = DispatchSemaphore(value: 0)
+
+    func vouch(until time: Int64) {
+        deadline.store(time, ordering: .relaxed)
+        extended.signal()
+    }
+
+    func registryDidChange(_ batch: ChangeBatch) {
+        guard !batch.changes.isEmpty else { return }
+        let result = (0..<5).allSatisfy { _ in
+            clock.advance(milliseconds: 2_000)
+            while deadline.load(ordering: .relaxed) < clock.now + 2_000 {
+                if extended.wait(timeout: .now() + 10) == .timedOut { return false }
+            }
+            return true
+        }
+        keptServing.withLock { $0 = result }
+    }
+}
+
 @Suite("Replication on real sockets", .serialized)
 struct ReplicationServiceTests {
+    @Test("A long merge is not a stall and does not interrupt DNS")
+    func longMerge() async throws {
+        let merge = SlowMerge()
+        let first = try await ReplicatedNode.start(
+            "n1", expectsPeers: false, key: nil, clock: merge.clock.registryClock, vouch: { merge.vouch(until: $0) })
+        let second = try await ReplicatedNode.start(
+            "n2", expectsPeers: false, key: nil, clock: merge.clock.registryClock)
+        try await second.node.join([first.node.address])
+        for node in [first, second] { try await node.wait("has a peer") { !$0.service.status.peers.isEmpty } }
+        first.registry.addObserver(merge)
+        try second.put("remote")
+        let key = second.registry.layout.primaryKey(service: "s", id: "remote")
+        first.registry.merge([try #require(second.registry.operation(namespace: .default, key: key))])
+        #expect(merge.keptServing.withLock { $0 } == true)
+        // A tick sends the next digest.
+        let digests = first.service.status.counters.digestsSent
+        try await first.wait("ticks again") { node in
+            merge.clock.advance(milliseconds: 10)
+            return node.service.status.counters.digestsSent > digests
+        }
+        #expect(first.service.status.counters.standstills == 0)
+        for node in [first, second] { await node.stop() }
+    }
+
     @Test("Three nodes have what each of them takes, and go on without one", arguments: [true, false])
     func three(isSealed: Bool) async throws {
         let key = isSealed ? GossipKey(octets: [UInt8](repeating: 7, count: 32)) : nil

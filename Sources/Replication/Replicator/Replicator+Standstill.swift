@@ -2,7 +2,8 @@ import RegistryStore
 
 /// What a node does not know after its process stood still.
 struct StandstillState: Sendable {
-    var watch = StandstillWatch(pauseMin: ReplicatorSettings.standstillMin)
+    /// The last time at which the process is known to have run; nil before the first tick.
+    var runningAt: Int64?
     /// Since when this node goes on after a standstill without having heard what the others have.
     var doubtedSince: Int64?
 }
@@ -15,8 +16,14 @@ extension Replicator {
         standstill.doubtedSince == nil ? now.monotonic &+ ReplicatorSettings.standstillMin : nil
     }
 
+    /// Reports that the process ran without a stall from the last tick until `time`, so that a tick that is only late
+    /// is not mistaken for a stall.
+    mutating func noteRunning(until time: Int64) { standstill.runningAt = standstill.runningAt.map { max($0, time) } }
+
     mutating func noteStandstill() {
-        guard standstill.watch.look(now: now.monotonic) != nil, phase == .ready, !peers.isEmpty else { return }
+        let gap = now.monotonic &- (standstill.runningAt ?? now.monotonic)
+        standstill.runningAt = now.monotonic
+        guard gap > ReplicatorSettings.standstillMin, phase == .ready, !peers.isEmpty else { return }
         counters.standstills += 1
         standstill.doubtedSince = now.monotonic
     }

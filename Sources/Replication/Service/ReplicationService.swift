@@ -16,7 +16,7 @@ package final class ReplicationService: GossipApplication {
     let sync: SyncStreams
     let inbox = MessageInbox()
     let claim = Mutex<NameClaim?>(nil)
-    private let vouch: @Sendable (Int64) -> Void
+    private let monitor: StallMonitor
     private let state: Mutex<State>
     private let pulls: AsyncStream<PullRequest>
     private let pullRequests: AsyncStream<PullRequest>.Continuation
@@ -41,13 +41,13 @@ package final class ReplicationService: GossipApplication {
 
     /// Begins to replicate: from now on nobody else may end the registry's leases (`Registry.expireDue`).
     ///
-    /// - Parameter vouch: told until when, in monotonic milliseconds, what the registry holds may be answered; again
-    ///   with every tick while it is like that of the others, as far as this node can know.
+    /// - Parameter vouch: receives the deadline, in monotonic milliseconds, until which the DNS may serve the
+    ///   registry's content. The deadline is extended several times a second unless the process has stalled.
     package init(
         _ settings: ReplicatorSettings, registry: Registry, clock: RegistryClock, sync: SyncStreams, logger: Logger,
         vouch: @escaping @Sendable (Int64) -> Void = { _ in }
     ) {
-        self.vouch = vouch
+        monitor = StallMonitor(clock: clock, vouch: vouch)
         self.registry = registry
         self.clock = clock
         self.logger = logger
@@ -83,16 +83,21 @@ package final class ReplicationService: GossipApplication {
     }
 
     private func tick(_ node: GossipNode) async {
-        repeat {
-            step([.tick], node)
-            if let until = state.withLock({ $0.replicator.vouchedUntil }) { vouch(until) }
-        } while (try? await Task.sleep(for: Self.pause)) != nil
-        // What has stopped to replicate goes on answering until it ends.
-        vouch(.max)
+        await monitor.run {
+            repeat {
+                let start = clock.monotonicMilliseconds()
+                step([.tick], node)
+                monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.vouchedUntil != nil })
+            } while (try? await Task.sleep(for: Self.pause)) != nil
+        }
     }
 
     private func readMessages(_ node: GossipNode) async {
-        for await _ in inbox.arrivals { step(inbox.takeAll().map { .message($0) }, node) }
+        for await _ in inbox.arrivals {
+            step(inbox.takeAll().map { .message($0) }, node)
+            // The loop does not suspend while messages keep arriving.
+            await Task.yield()
+        }
     }
 
     /// Looks at the members whenever one comes, goes, or changes, and once a second in case an event was lost.
@@ -143,7 +148,9 @@ package final class ReplicationService: GossipApplication {
     private func step(_ events: [ReplicatorEvent], _ node: GossipNode) {
         guard !events.isEmpty else { return }
         let effects = state.withLock { state in
-            events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
+            // Under the lock, because waiting for the lock is not a stall either.
+            state.replicator.noteRunning(until: monitor.runningUntil)
+            return events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
         }
         perform(effects, node)
     }

@@ -58,6 +58,8 @@ extension SyncStreams {
                 counters.served.resets += page.opening?.context != nil ? 1 : 0
                 if case .repair = page.opening { counters.served.repairs += 1 }
             }
+            // `send` does not suspend while the peer keeps up, and the pool may have only one or two threads.
+            await Task.yield()
         }
     }
 }

@@ -158,6 +158,8 @@ package final class SyncStreams: Sendable {
                     (report.bytesIn, report.bytesOut) = (link.bytesIn, link.bytesOut)
                     return report
                 }
+                // `receive` does not suspend while pages are buffered, and the pool may have only one or two threads.
+                await Task.yield()
             case .page: throw SyncFailure.otherSession
             case .bye(let bye) where bye.reason == .busy:
                 throw SyncFailure.busy(retryMilliseconds: min(bye.retryMilliseconds, settings.retryMax))
