@@ -86,7 +86,8 @@ play_skydns() {
 }
 
 # Which third of the case files is played a second time; the seed is printed, so that a failure can be repeated.
-seed=${REGDNS_SEED:-$RANDOM}
+seed=${REGDNS_SEED:-1}
+if [ "${REGDNS_FRESH_SEEDS:-}" = 1 ]; then seed=${REGDNS_SEED:-$RANDOM}; fi
 
 # Sets chosen to a third of the case files, or to all of them with $REGDNS_ALL_CASES.
 choose_files() {

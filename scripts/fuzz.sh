@@ -5,5 +5,6 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 scripts/install-build.sh
 scripts/build.sh --build-tests
+export REGDNS_FRESH_SEEDS=1
 REGDNS_EFFORT=${1:-100} scripts/swift-test.sh fuzz "${2:-/dev/null}" --skip-build --filter \
     'PropertyTests|MalformedQueryTests|YAMLReaderTests|ZoneFileParserTests|JSONTests|SkyDNSMessageTests|KeyLayoutTests|HTTPServerTests.ConnectionTests|EtcdAPITests.TextTests|RESPTests.ReaderTests'

@@ -10,7 +10,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 run_minutes=${RUN_MINUTES:-720}
 # shellcheck source=scripts/stages.sh
 source scripts/stages.sh
-export CONFIGURATION=debug
+export CONFIGURATION=debug REGDNS_FRESH_SEEDS=1
 
 run() {
     stage install - bash -c 'scripts/install-build.sh && scripts/install-test.sh' || return

@@ -95,7 +95,7 @@ struct SSDPTests {
 
     @Test("Random octets do no harm")
     func noise() {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededRandom(test: "SSDP noise")
         var devices = Self.devices()
         let whole = Array(Self.notice("a", "u", "http://10.0.0.1:1/").utf8)
         for _ in 0..<2_000 {

@@ -66,8 +66,8 @@ import Testing
 
     @Test("They are what is composed anew, whatever has changed")
     func agree() throws {
-        for _ in 0..<4 * SeededRandom.effort {
-            var random = SeededRandom.fromEnvironment()
+        for round in 0..<4 * SeededRandom.effort {
+            var random = SeededRandom(test: "synthesized names round \(round)")
             let server = try Self.server(answerOctets: random.oneIn(2) ? 8_000 : AnswerMemory.usual)
             for _ in 0..<400 {
                 let id = "i\(random.below(5))"

@@ -2,7 +2,7 @@ import DNSWire
 import RegdnsTestKit
 import Testing
 
-/// Properties over random input. Every run has a fresh seed, which is printed; REGDNS_SEED repeats a run.
+/// Properties over random input. Each test prints its seed; REGDNS_SEED repeats a run.
 @Suite struct PropertyTests {
     static let types: [RRType] = [
         .a, .aaaa, .ns, .cname, .soa, .ptr, .mx, .txt, .spf, .srv, .hinfo, .naptr, .dname, .ds, .cds, .sshfp, .tlsa,

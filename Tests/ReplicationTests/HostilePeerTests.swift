@@ -8,7 +8,7 @@ import Testing
 @Suite("Peers that mean no good")
 struct HostilePeerTests {
     private static func ping(_ number: UInt32, _ node: NodeName = "target") throws -> [UInt8] {
-        var random = SystemRandomNumberGenerator()
+        var random = SeededRandom(seed: 1)
         return try StreamEncoder(compresses: false).encode(
             .ping(Ping(sequence: number, node: node)), side: .dialler, random: &random)
     }

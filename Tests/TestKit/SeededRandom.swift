@@ -14,16 +14,26 @@ package struct SeededRandom: RandomNumberGenerator {
         sequence = SplitMix64(seed: seed)
     }
 
-    /// Starts the sequence named by the environment's REGDNS_SEED, or a fresh one. The seed is printed.
+    /// Starts the sequence of the test with this name, and prints its seed.
     package init(test: String) {
-        self = .fromEnvironment()
+        self.init(seed: Self.seed(of: test))
         print("\(test): REGDNS_SEED=\(seed)")
     }
 
-    /// The seed in `REGDNS_SEED` when it is set, else a fresh one; a failing test prints it.
-    package static func fromEnvironment() -> SeededRandom {
-        let given = ProcessInfo.processInfo.environment["REGDNS_SEED"].flatMap { UInt64($0) }
-        return SeededRandom(seed: given ?? UInt64.random(in: .min ... .max))
+    /// Starts the sequence of the calling test without printing its seed; a failing test prints it.
+    package static func fromEnvironment(file: String = #fileID, function: String = #function) -> SeededRandom {
+        SeededRandom(seed: seed(of: "\(file) \(function)"))
+    }
+
+    /// Whether every run draws new seeds: `REGDNS_FRESH_SEEDS=1`, as in `make sim`, `make fuzz` and `make test-long`.
+    package static let usesFreshSeeds = ProcessInfo.processInfo.environment["REGDNS_FRESH_SEEDS"] == "1"
+
+    /// The seed in `REGDNS_SEED`, if it is set.
+    package static let givenSeed = ProcessInfo.processInfo.environment["REGDNS_SEED"].flatMap { UInt64($0) }
+
+    /// By default a test's seed is a hash of its name, so that every run gives the same result.
+    private static func seed(of test: String) -> UInt64 {
+        givenSeed ?? (usesFreshSeeds ? UInt64.random(in: .min ... .max) : FNV1a(test.utf8).value)
     }
 
     /// How many times the usual number of rounds random tests make: `REGDNS_EFFORT`, usually 1.

@@ -15,6 +15,7 @@ import resource
 import sys
 import time
 
+random.seed(os.environ.get("REGDNS_SEED", "1"))
 CLIENTS = 1000
 PATIENCE = 240
 HOST, PORT = sys.argv[1].rsplit(":", 1)

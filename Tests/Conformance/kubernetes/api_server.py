@@ -12,6 +12,7 @@ import threading
 import time
 import urllib.parse
 
+random.seed(os.environ.get("REGDNS_SEED", "1"))
 here = os.path.dirname(os.path.abspath(__file__))
 KINDS = {
     "endpoints": ("v1", "Endpoints"), "services": ("v1", "Service"), "pods": ("v1", "Pod"),
