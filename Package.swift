@@ -237,10 +237,14 @@ let package = Package(
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             path: "Tests/TestKit"),
-        // A cluster of membership cores in virtual time.
+        // A cluster of nodes in virtual time.
         .target(
             name: "Simulation",
-            dependencies: ["DNSWire", "Memberlist", "Basics", "RegdnsTestKit", "RegistryStore", "Replication"],
+            dependencies: [
+                "Basics", "Consul", "DNSWire", "EtcdAPI", "Eureka", "HTTPAdmin", "HTTPServer", "Memberlist",
+                "RegdnsTestKit", "RegistryStore", "Replication",
+                .product(name: "Logging", package: "swift-log"),
+            ],
             path: "Tests/Simulation"),
         .testTarget(name: "BasicsTests", dependencies: ["Basics"]),
         .testTarget(name: "JSONTests", dependencies: ["JSON", "RegdnsTestKit"]),

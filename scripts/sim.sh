@@ -9,9 +9,9 @@ if [ "${REGDNS_BUILT:-}" != 1 ]; then
     scripts/build.sh --build-tests
 fi
 if [ -z "${REGDNS_SEED:-}" ]; then export REGDNS_SIM_SEEDS=${1:-${SEEDS:-200}}; fi
-export REGDNS_SHRINK=${REGDNS_SHRINK:-150}
+export REGDNS_FRESH_SEEDS=1 REGDNS_SHRINK=${REGDNS_SHRINK:-150}
 status=0
-scripts/swift-test.sh sim "${2:-/dev/null}" --skip-build --filter 'ClusterSimulationTests.freshSeeds' || status=$?
+scripts/swift-test.sh sim "${2:-/dev/null}" --skip-build --filter 'ClusterSimulationTests.drawnScenarios' || status=$?
 # What the runs came to, from the first line of the simulator on.
 sed -n '/^simulator: /,$p' .build/sim.log | grep -v '^[◇✔✘↳]' || true
 exit "$status"

@@ -24,30 +24,31 @@ struct ClusterSimulationTests {
         registry.state.withLock { $0.core.clock.plantedFault = fault }
     }
 
-    @Test("no invariant is broken by fresh seeds, or by the one in REGDNS_SEED")
-    func freshSeeds() async throws {
-        if let text = Self.variable("REGDNS_SCENARIO") { return try replay(text) }
-        let given = Self.variable("REGDNS_SEED").flatMap { UInt64($0) }
-        let count = Self.variable("REGDNS_SIM_SEEDS").flatMap { UInt64($0) } ?? (given == nil ? 200 : 1)
-        let base = given ?? UInt64.random(in: 1...1 << 48)
+    /// Seeds 1 and up by default, so that every run gives the same result; `make sim` draws fresh ones.
+    @Test("no drawn scenario breaks an invariant")
+    func drawnScenarios() async throws {
+        if let text = Self.variable("REGDNS_SCENARIO") { return try await replay(text) }
+        let given = SeededRandom.givenSeed
+        let count = Self.variable("REGDNS_SIM_SEEDS").flatMap { UInt64($0) } ?? (given == nil ? 150 : 1)
+        let base = given ?? (SeededRandom.usesFreshSeeds ? UInt64.random(in: 1...1 << 48) : 1)
         print("simulator: \(count) seeds from REGDNS_SEED=\(base) on")
         let start = ContinuousClock.now
         let (figures, failed) = try await ClusterRunner.run(seeds: base..<base + count, threads: 2)
         let seconds = Double((ContinuousClock.now - start).components.seconds) + 0.5
         print(figures.text)
         print("simulator: \(Int(Double(count) / seconds * 100)) seeds in 100 s")
-        for result in failed.prefix(5) { try report(result) }
+        for result in failed.prefix(5) { try await report(result) }
         #expect(failed.isEmpty, "seeds \(failed.map(\.scenario.seed))")
     }
 
-    private func report(_ result: ClusterResult) throws {
+    private func report(_ result: ClusterResult) async throws {
         guard let violation = result.violation else { return }
         print("REGDNS_SEED=\(result.scenario.seed): \(violation)\n  REGDNS_SCENARIO='\(result.scenario.text)'")
         let runs = Self.variable("REGDNS_SHRINK").flatMap { Int($0) } ?? 0
         var shrinker = ClusterShrinker(result.scenario, violation, runsMax: runs) {
-            try ClusterRunner.run($0).violation
+            try await ClusterRunner.run($0).violation
         }
-        try shrinker.shrink()
+        try await shrinker.shrink()
         if runs > 0 {
             print(
                 "shrunk by \(shrinker.runs) runs: \(shrinker.violation)\n  REGDNS_SCENARIO='\(shrinker.scenario.text)'")
@@ -55,29 +56,29 @@ struct ClusterSimulationTests {
     }
 
     /// Runs one scenario and tells all of it.
-    private func replay(_ text: String) throws {
+    private func replay(_ text: String) async throws {
         let scenario = try #require(ClusterScenario(text: text), "REGDNS_SCENARIO is no scenario")
         var hooks = Self.hooks
         hooks.tell = { line in print(line) }
         let bug = Self.variable("REGDNS_BUG").flatMap { ClusterBug(rawValue: $0) }
-        let result = try ClusterRunner.run(scenario, bug: bug, hooks: hooks)
+        let result = try await ClusterRunner.run(scenario, bug: bug, hooks: hooks)
         print(result.figures.text)
         print(result.violation?.description ?? "nothing is wrong")
         #expect(result.violation == nil)
     }
 
     @Test("the same seed gives the same run, another one another")
-    func sameTrace() throws {
+    func sameTrace() async throws {
         var seeds = SeededRandom(test: "cluster traces")
         for _ in 0..<3 {
             let scenario = ClusterScenario.draw(seed: seeds.next())
-            let first = try ClusterRunner.run(scenario)
-            let second = try ClusterRunner.run(scenario)
+            let first = try await ClusterRunner.run(scenario)
+            let second = try await ClusterRunner.run(scenario)
             #expect(first.trace == second.trace, "seed \(scenario.seed)")
             #expect(first.figures.events == second.figures.events)
             var other = scenario
             other.seed += 1
-            #expect(try ClusterRunner.run(other).trace != first.trace, "seed \(scenario.seed)")
+            #expect(try await ClusterRunner.run(other).trace != first.trace, "seed \(scenario.seed)")
         }
     }
 
@@ -98,13 +99,13 @@ struct ClusterSimulationTests {
     private static let seedsMax: UInt64 = 40
 
     /// The first seed whose run breaks something with the bug and nothing without.
-    private static func find(_ bug: ClusterBug) throws -> (seeds: UInt64, result: ClusterResult)? {
+    private static func find(_ bug: ClusterBug) async throws -> (seeds: UInt64, result: ClusterResult)? {
         for seed in 1...seedsMax {
-            var scenario = ClusterScenario.draw(seed: seed)
+            var scenario = ClusterScenario.drawWithoutAPIs(seed: seed)
             bug.prepare(&scenario)
-            let broken = try ClusterRunner.run(scenario, bug: bug, hooks: hooks)
+            let broken = try await ClusterRunner.run(scenario, bug: bug, hooks: hooks)
             guard broken.violation != nil else { continue }
-            let sound = try ClusterRunner.run(scenario, hooks: hooks)
+            let sound = try await ClusterRunner.run(scenario, hooks: hooks)
             if let violation = sound.violation {
                 print("without \(bug.rawValue), seed \(seed): \(violation)\n  \(scenario.text)")
                 continue
@@ -121,12 +122,14 @@ struct ClusterSimulationTests {
         let rows = try await withThrowingTaskGroup(of: [(Int, String, Bool)].self) { group in
             for thread in 0..<2 {
                 group.addTask {
-                    try bugs.enumerated().filter { $0.offset % 2 == thread }.map { place, bug in
-                        let found = try Self.find(bug)
+                    var rows: [(Int, String, Bool)] = []
+                    for (place, bug) in bugs.enumerated() where place % 2 == thread {
+                        let found = try await Self.find(bug)
                         let name = bug.rawValue.padding(toLength: 20, withPad: " ", startingAt: 0)
                         let text = found.map { "\($0.seeds)  \($0.result.violation?.description ?? "")" }
-                        return (place, "\(name) \(text ?? "not found in \(Self.seedsMax) seeds")", found != nil)
+                        rows.append((place, "\(name) \(text ?? "not found in \(Self.seedsMax) seeds")", found != nil))
                     }
+                    return rows
                 }
             }
             return try await group.reduce(into: []) { $0 += $1 }.sorted { $0.0 < $1.0 }
@@ -139,18 +142,18 @@ struct ClusterSimulationTests {
     }
 
     @Test("a failing scenario shrinks to one that fails in the same way")
-    func shrinking() throws {
-        var scenario = ClusterScenario.draw(seed: 7)
+    func shrinking() async throws {
+        var scenario = ClusterScenario.drawWithoutAPIs(seed: 7)
         ClusterBug.operationLeftOut.prepare(&scenario)
-        func fails(_ scenario: ClusterScenario) throws -> ClusterViolation? {
-            try ClusterRunner.run(scenario, bug: .operationLeftOut).violation
+        func fails(_ scenario: ClusterScenario) async throws -> ClusterViolation? {
+            try await ClusterRunner.run(scenario, bug: .operationLeftOut).violation
         }
-        let violation = try #require(try fails(scenario))
+        let violation = try #require(try await fails(scenario))
         var shrinker = ClusterShrinker(scenario, violation, runsMax: 60, fails: fails)
-        try shrinker.shrink()
+        try await shrinker.shrink()
         #expect(shrinker.scenario.faults.count < scenario.faults.count)
         let read = try #require(ClusterScenario(text: shrinker.scenario.text))
-        #expect(try fails(read) == shrinker.violation)
+        #expect(try await fails(read) == shrinker.violation)
         #expect(shrinker.violation.invariant == violation.invariant)
     }
 }

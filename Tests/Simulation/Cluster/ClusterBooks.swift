@@ -25,6 +25,8 @@ package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConverti
         case lastWriter = "C5"
         /// What is over is preserved as long as, and ends as slowly as the rules say.
         case preservation = "C8"
+        /// A converged cluster returns the last write that a client had acknowledged.
+        case acknowledgedWrite = "C9"
     }
 
     package let invariant: Invariant
@@ -52,8 +54,8 @@ struct ClusterBooks {
     private(set) var made: [Dot: Made] = [:]
     /// By key, in the order of their making.
     private(set) var byKey: [[Made]] = []
-    private var keys: [[UInt8]: Int] = [:]
-    private(set) var keyBytes: [[UInt8]] = []
+    private var numbers: [StoreKey: Int] = [:]
+    private(set) var keys: [StoreKey] = []
     /// Per node and key the greatest version that was there.
     private(set) var known: [[Version?]]
     /// Per node the writes that were there since it last began with nothing.
@@ -65,6 +67,8 @@ struct ClusterBooks {
     /// Milliseconds from the making of an operation to its arrival.
     private(set) var delays: [Int64] = []
     private(set) var reasserted = 0
+    /// Operations up to this time, in microseconds, are on a disk that is a month old.
+    private var agedAt = Int64.min
     let tombstoneMilliseconds: Int64
 
     init(nodes: Int, tombstoneMilliseconds: Int64) {
@@ -73,35 +77,42 @@ struct ClusterBooks {
         self.tombstoneMilliseconds = tombstoneMilliseconds
     }
 
-    mutating func number(of key: [UInt8]) -> Int {
-        if let number = keys[key] { return number }
-        let number = keyBytes.count
-        keys[key] = number
-        keyBytes.append(key)
+    mutating func number(of bytes: [UInt8], in namespace: Namespace = .default) -> Int {
+        let key = StoreKey(bytes, in: namespace)
+        if let number = numbers[key] { return number }
+        let number = keys.count
+        numbers[key] = number
+        keys.append(key)
         byKey.append([])
         for node in known.indices { known[node].append(nil) }
         return number
     }
 
-    func name(_ key: Int) -> String { String(decoding: keyBytes[key].suffix(12), as: UTF8.self) }
+    func name(_ key: Int) -> String { String(decoding: keys[key].bytes.suffix(12), as: UTF8.self) }
 
     /// A process came up with what it had kept, or with nothing.
     mutating func begin(_ node: Int, _ registry: Registry, isEmpty: Bool) {
         if isEmpty { had[node] = [] }
-        for key in keyBytes.indices {
-            known[node][key] = registry.operation(namespace: .default, key: keyBytes[key])?.version
+        for key in keys.indices {
+            known[node][key] = registry.operation(keys[key])?.version
         }
     }
 
     /// A process has forgotten what it knew of others.
     mutating func beginFresh(_ node: Int) {
-        known[node] = Array(repeating: nil, count: keyBytes.count)
+        known[node] = Array(repeating: nil, count: keys.count)
         had[node] = []
+    }
+
+    /// Records that the tombstones on a disk have expired. A key whose removal has not reached every node may return.
+    mutating func age(at now: Int64) {
+        agedAt = now
+        for key in keys.indices where known.contains(where: { $0[key] != known[0][key] }) { late.insert(key) }
     }
 
     /// Notes a change at a node, and looks for what must never happen.
     mutating func note(_ change: Change, at node: Int, boot: Int, origin: UInt64, now: Int64) throws(ClusterViolation) {
-        let key = number(of: change.key)
+        let key = number(of: change.key, in: change.namespace)
         let version = change.version
         if version.origin == origin { try noteMade(change, key, node, boot, now) }
         if change.kind == .expiry, let previous = change.previous {
@@ -134,7 +145,9 @@ struct ClusterBooks {
     /// Whether an operation is older than removals are remembered; then its key is left alone.
     private mutating func isLate(_ version: Version, _ key: Int, _ now: Int64) -> Bool {
         if late.contains(key) { return true }
-        guard let made = made[version.dot], (now - made.at) / 1_000 > tombstoneMilliseconds else { return false }
+        guard let made = made[version.dot], made.at <= agedAt || (now - made.at) / 1_000 > tombstoneMilliseconds else {
+            return false
+        }
         late.insert(key)
         return true
     }
@@ -176,8 +189,8 @@ struct ClusterBooks {
 
     /// What a node knows of keys, also where nothing shows: removals of what it never had.
     mutating func look(at node: Int, _ registry: Registry, now: Int64) throws(ClusterViolation) {
-        for key in keyBytes.indices {
-            guard let version = registry.operation(namespace: .default, key: keyBytes[key])?.version else { continue }
+        for key in keys.indices {
+            guard let version = registry.operation(keys[key])?.version else { continue }
             if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now) {
                 throw violation(
                     .resurrection, now, "\(name(key)) is \(version.brief) at n\(node), where \(before.brief) was")
@@ -194,7 +207,7 @@ struct ClusterBooks {
                 context.contains(origin: $0.version.origin, sequence: $0.version.sequence)
             }
             guard let last = claimed.max(by: { $0.version < $1.version }) else { continue }
-            let here = registry.operation(namespace: .default, key: keyBytes[key])?.version
+            let here = registry.operation(keys[key])?.version
             if last.version.kind == .write {
                 guard let here, here >= last.version else {
                     throw violation(

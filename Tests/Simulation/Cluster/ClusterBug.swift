@@ -58,6 +58,12 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     case preservedNot
     /// What is preserved cannot be removed by others.
     case preservedUnremovable
+    /// A write that equals the local value is acknowledged and not recorded.
+    case equalWriteIgnored
+    /// A delete of a key that the node has not seen is acknowledged and not recorded.
+    case unseenDeleteIgnored
+    /// A node drops its entries when its disk is a month old.
+    case oldDiskWiped
 
     /// Makes sure that what the bug is about happens.
     package func prepare(_ scenario: inout ClusterScenario) {
@@ -141,6 +147,10 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             scenario.renewing = 12
             scenario.actions = 150
             scenario.faults = [ClusterFault(.silence, at: warm + 5_000, length: 25_000, amount: 1)]
+        case .equalWriteIgnored, .unseenDeleteIgnored, .oldDiskWiped:
+            scenario.writers = ClusterResource.API.allCases.count
+            scenario.hasDisk = true
+            scenario.faults = self == .oldDiskWiped ? [ClusterFault(.outage, at: calm - 4_000, length: 3_000)] : []
         }
         let nodes = scenario.nodes
         scenario.faults.removeAll { $0.node >= nodes || $0.other >= nodes }
@@ -191,8 +201,11 @@ struct ClusterPlanted {
             unixMilliseconds: clock.unixMilliseconds)
     }
 
-    func restore(_ content: KeptContent, _ registry: Registry) {
+    func restore(_ content: KeptContent, _ registry: Registry, now: Int64) {
         var content = content
+        if bug == .oldDiskWiped, now - (content.clock?.syncedAt ?? now) >= ClusterWorld.month {
+            content = KeptContent()
+        }
         if bug == .floorsForgotten { for origin in content.origins.keys { content.origins[origin]?.floor = 0 } }
         shift.advance(milliseconds: 60_000)
         _ = registry.restore(content, isRenamed: false)

@@ -1,4 +1,5 @@
 import DNSWire
+import HTTPServer
 import RegdnsTestKit
 import RegistryStore
 
@@ -20,6 +21,8 @@ struct ClusterClient {
     let kind: Kind
     let name: String
     let keys: [[UInt8]]
+    /// Nil for a client that calls the store directly.
+    let resource: ClusterResource?
     /// The machine that it runs on.
     var location: Int
     /// Whether its heartbeats go to any node, or to its own as long as that is there.
@@ -80,16 +83,32 @@ extension ClusterWorld {
     private func add(_ kind: ClusterClient.Kind, _ count: Int) {
         for _ in 0..<count {
             let name = "c\(clients.count)"
-            let keys = (0..<(kind == .granted ? 3 : 1)).map { number in
-                layout.primaryKey(service: "s\(clients.count % 3)", id: kind == .granted ? "\(name)-\(number)" : name)
-            }
+            let resource = resource(of: kind, named: name)
+            let ids = kind == .granted ? (0..<3).map { "\(name)-\($0)" } : [name]
+            let keys =
+                resource.map { [$0.key] } ?? ids.map { layout.primaryKey(service: "s\(clients.count % 3)", id: $0) }
             for key in keys { _ = books.number(of: key) }
             clients.append(
                 ClusterClient(
-                    kind: kind, name: name, keys: keys, location: clientRandom.below(nodes.count),
+                    kind: kind, name: name, keys: keys, resource: resource, location: clientRandom.below(nodes.count),
                     roams: clientRandom.oneIn(3), lease: scenario.lease))
             clients[clients.count - 1].isOn = clientRandom.below(4) > 0
         }
+    }
+
+    private func resource(of kind: ClusterClient.Kind, named name: String) -> ClusterResource? {
+        guard scenario.usesAPIs else { return nil }
+        let isEven = clients.count.isMultiple(of: 2)
+        let api: ClusterResource.API
+        switch kind {
+        case .renewing: api = isEven ? .http : .eureka
+        case .putting: api = .etcdV2
+        case .permanent, .contested: api = isEven ? .etcdV3 : .http
+        // etcd's keep-alive is a stream, which needs an event loop.
+        case .granted: return nil
+        }
+        let seconds = kind == .renewing || kind == .putting ? scenario.lease / 1_000 : nil
+        return ClusterResource(api, service: clients.count % 3, id: name, leaseSeconds: seconds, layout: layout)
     }
 
     // MARK: Calls
@@ -112,7 +131,7 @@ extension ClusterWorld {
         }
     }
 
-    private enum Answer {
+    enum Answer {
         case done
         /// The node refuses writes; another may take them.
         case refused
@@ -142,14 +161,31 @@ extension ClusterWorld {
         }
     }
 
-    /// Asks nodes until one does it.
+    /// Sends a write or heartbeat to a node's API handlers.
+    func send(_ request: HTTPCall, to node: ClusterNode) async -> Answer {
+        guard let process = node.running, let apis = process.apis else { return .refused }
+        node.setClock(now)
+        let (status, body) = await apis.respond(to: request)
+        drain(node)
+        flush(node)
+        if (200..<300).contains(status) { return .done }
+        let text = "n\(node.number) returns \(status) for \(request.method) \(request.target)"
+        tell(text)
+        if status == 404 || status == 410 { return .notFound }
+        if !process.isFenced { fail(.bounds, "\(text): \(String(decoding: body, as: UTF8.self))") }
+        return .refused
+    }
+
+    /// Tries up to three nodes until one does not refuse.
     ///
-    /// - Returns: who did it, or said that there is nothing to do it to.
+    /// - Parameters:
+    ///   - request: sent to the API handlers; if it is nil, `body` calls the store instead.
+    /// - Returns: the node that responded, and its response.
     private func ask(
-        _ targets: [ClusterNode], _ body: (Registry) throws(RegistryError) -> Void
-    ) -> (node: Int, answer: Answer)? {
+        _ targets: [ClusterNode], _ request: HTTPCall?, _ body: (Registry) throws(RegistryError) -> Void
+    ) async -> (node: Int, answer: Answer)? {
         for target in targets.prefix(3) {
-            let answer = call(target, body)
+            let answer = if let request { await send(request, to: target) } else { call(target, body) }
             if answer != .refused { return (target.number, answer) }
         }
         return nil
@@ -166,10 +202,10 @@ extension ClusterWorld {
     }
 
     /// Writes what the client has.
-    private func put(_ index: Int, at targets: [ClusterNode]) -> Bool {
+    private func put(_ index: Int, at targets: [ClusterNode]) async -> Bool {
         let client = clients[index]
         var granted = client.grantedID
-        let done = ask(targets) { (registry) throws(RegistryError) in
+        let done = await ask(targets, client.resource?.put(client.body)) { (registry) throws(RegistryError) in
             let lease: LeaseRequest
             switch client.kind {
             case .renewing, .putting: lease = .own(milliseconds: client.lease)
@@ -197,10 +233,10 @@ extension ClusterWorld {
 
     // MARK: Heartbeats
 
-    func heartbeat(_ index: Int) {
+    func heartbeat(_ index: Int) async {
         let client = clients[index]
         guard client.isLeased else {
-            if client.isOn { _ = put(index, at: reachable(from: client.location)) }
+            if client.isOn { _ = await put(index, at: reachable(from: client.location)) }
             return
         }
         var next = client.interval * Int64(60 + clientRandom.below(35)) / 100
@@ -208,16 +244,16 @@ extension ClusterWorld {
         guard client.isOn else { return }
         var targets = reachable(from: client.location)
         if client.roams { targets.shuffle(using: &clientRandom) }
-        if !renew(index, at: targets) { next = 500_000 }
+        if await !renew(index, at: targets) { next = 500_000 }
     }
 
-    private func renew(_ index: Int, at targets: [ClusterNode]) -> Bool {
+    private func renew(_ index: Int, at targets: [ClusterNode]) async -> Bool {
         let client = clients[index]
         if client.kind == .putting || client.onSince == 0 {
             if client.onSince == 0 { clients[index].onSince = now }
-            return put(index, at: targets)
+            return await put(index, at: targets)
         }
-        let done = ask(targets) { (registry) throws(RegistryError) in
+        let done = await ask(targets, client.resource?.heartbeat) { (registry) throws(RegistryError) in
             if client.kind == .renewing {
                 try registry.renew(namespace: .default, id: client.name)
             } else if let id = client.grantedID {
@@ -232,13 +268,13 @@ extension ClusterWorld {
             return true
         }
         if client.lastAck > 0 { figures.lostRegistrations += 1 }
-        return put(index, at: [nodes[done.node]])
+        return await put(index, at: [nodes[done.node]])
     }
 
     // MARK: Actions
 
     /// Somebody does something new.
-    func act() {
+    func act() async {
         guard now < scenario.calmAt * 1_000 else { return }
         let pause = 60_000_000 / Int64(scenario.actions)
         heap.insert(.action, at: now + pause * Int64(20 + clientRandom.below(160)) / 100)
@@ -252,37 +288,38 @@ extension ClusterWorld {
         let index = clientRandom.below(clients.count)
         let client = clients[index]
         tell("\(client.name) of n\(client.location) acts")
-        if client.kind == .contested { return contest(index) }
+        if client.kind == .contested { return await contest(index) }
         if scenario.preservation > 0, client.isLeased, !client.isOn || isSilent(client.location), clientRandom.oneIn(3)
         {
-            return removeByOperator(index)
+            return await removeByOperator(index)
         }
-        guard client.isOn else { return start(index) }
+        guard client.isOn else { return await start(index) }
         switch clientRandom.below(10) {
-        case 0...2: change(index)
+        case 0...2: await change(index)
         case 3...4:
             clients[index].location = clientRandom.below(nodes.count)
-            change(index)
-        case 5...7: deregister(index)
-        default: if client.isLeased { clients[index].stop(at: now) } else { change(index) }
+            await change(index)
+        case 5...7: await deregister(index)
+        default: if client.isLeased { clients[index].stop(at: now) } else { await change(index) }
         }
     }
 
-    private func start(_ index: Int) {
+    private func start(_ index: Int) async {
         clients[index].body += 1
-        guard put(index, at: reachable(from: clients[index].location)) else { return }
+        guard await put(index, at: reachable(from: clients[index].location)) else { return }
         clients[index].isOn = true
         clients[index].onSince = now
     }
 
-    private func change(_ index: Int) {
+    private func change(_ index: Int) async {
         clients[index].body += 1
-        _ = put(index, at: reachable(from: clients[index].location))
+        _ = await put(index, at: reachable(from: clients[index].location))
     }
 
-    private func deregister(_ index: Int) {
+    private func deregister(_ index: Int) async {
         let client = clients[index]
-        let done = ask(reachable(from: client.location)) { (registry) throws(RegistryError) in
+        let done = await ask(reachable(from: client.location), client.resource?.delete) {
+            (registry) throws(RegistryError) in
             if client.kind == .granted, let id = client.grantedID, clientRandom.oneIn(2) {
                 try registry.revokeLease(id)
             } else {
@@ -294,26 +331,26 @@ extension ClusterWorld {
     }
 
     /// Somebody else removes what a client has, which may be kept by then though its lease is over.
-    private func removeByOperator(_ index: Int) {
+    private func removeByOperator(_ index: Int) async {
         let targets = nodes.filter { $0.running?.isReady == true && !$0.isLeaving }.shuffled(using: &clientRandom)
         let keys = clients[index].keys
-        let done = ask(targets) { (registry) throws(RegistryError) in
+        let done = await ask(targets, clients[index].resource?.delete) { (registry) throws(RegistryError) in
             try registry.apply(keys.map { .delete(namespace: .default, key: $0) })
         }
         if done != nil, clients[index].isOn { clients[index].stop(at: now) }
     }
 
     /// The same key is written from two sides.
-    private func contest(_ index: Int) {
+    private func contest(_ index: Int) async {
         let first = reachable(from: clientRandom.below(nodes.count))
         let second = reachable(from: clientRandom.below(nodes.count))
         for targets in [first, second] {
             clients[index].body += 1
             if clientRandom.below(10) < 7 {
-                _ = put(index, at: targets)
+                _ = await put(index, at: targets)
             } else {
                 let keys = clients[index].keys
-                _ = ask(targets) { (registry) throws(RegistryError) in
+                _ = await ask(targets, clients[index].resource?.delete) { (registry) throws(RegistryError) in
                     try registry.apply(keys.map { .delete(namespace: .default, key: $0) })
                 }
             }

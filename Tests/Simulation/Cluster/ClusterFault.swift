@@ -39,6 +39,10 @@ package struct ClusterFault: Hashable, Sendable {
         case babble
         /// Clients on the machine of `node` reach nobody, though nodes reach each other; `amount` 1: no client does.
         case silence
+        /// `node` stops and restarts with a disk that is 31 days old, while the others stay current.
+        case oldDisk
+        /// All nodes stop, and restart 31 days later by their wall clocks.
+        case outage
 
         /// Whether clients and checks have to do with it: views, leases or times are not what they should be.
         var isQuiet: Bool {

@@ -28,6 +28,8 @@ extension ClusterWorld {
         case .slow: network.slow(fault.node, fault.other, by: fault.amount)
         case .pause: if node.process != nil, !node.isPaused { pause(node, place) }
         case .crash, .stop, .gone: if node.process != nil { crash(node, fault, place) }
+        case .oldDisk: if node.process != nil { stopWithOldDisk(node, fault, place) }
+        case .outage: stopForMonth(fault, place)
         case .leave: if node.running != nil, !node.isLeaving { leave(node, place) }
         case .late: node.late = fault.amount
         case .jump: node.clock.shiftWallClock(milliseconds: fault.amount)
@@ -50,10 +52,12 @@ extension ClusterWorld {
         case .cut, .split, .ring, .isolate: cut(fault, -1)
         case .slow: network.slow(fault.node, fault.other, by: -fault.amount)
         case .pause: if node.trouble == place, node.isPaused { resume(node) }
-        case .crash, .stop, .leave:
+        case .outage: for node in nodes where node.trouble == place { boot(node, from: node.kept) }
+        case .crash, .stop, .leave, .oldDisk:
             guard node.trouble == place else { return }
             if node.process != nil { endProcess(node, gracefully: true) }
             if fault.kind == .leave { node.kept = scenario.hasDisk ? node.disk.read(losesPower: false, now: now) : nil }
+            if fault.kind == .leave, !scenario.hasDisk { noteDataLoss(on: node, since: .min) }
             boot(node, from: node.kept)
         case .gone: break
         case .late: node.late = 0
@@ -114,12 +118,39 @@ extension ClusterWorld {
         node.trouble = place
         node.kept = nil
         if fault.kind == .gone { stopClients(of: node) }
-        if fault.kind == .stop, scenario.hasDisk {
+        if fault.kind != .crash, fault.kind != .gone, scenario.hasDisk {
             node.kept = node.disk.read(losesPower: fault.amount == 1, now: now)
+            if fault.amount == 1 { noteDataLoss(on: node, since: now - ClusterDisk.syncPause - Self.flushInterval) }
         } else {
             node.disk = ClusterDisk()
             watch.lossAt = now
+            noteDataLoss(on: node, since: .min)
         }
+    }
+
+    /// Longer than any tombstone is retained, in milliseconds.
+    static let month: Int64 = 31 * 24 * 3_600_000
+
+    private func stopWithOldDisk(_ node: ClusterNode, _ fault: ClusterFault, _ place: Int) {
+        flush(node)
+        crash(node, fault, place)
+        if var content = node.kept {
+            content.clock?.syncedAt? -= Self.month
+            for index in content.tombstones.indices { content.tombstones[index].removedAt -= Self.month }
+            node.kept = content
+        }
+        books.age(at: now)
+        noteTombstonesExpired(before: now)
+    }
+
+    private func stopForMonth(_ fault: ClusterFault, _ place: Int) {
+        for node in nodes {
+            flush(node)
+            if node.process != nil { crash(node, fault, place) }
+            node.clock.shiftWallClock(milliseconds: Self.month)
+        }
+        books.age(at: now)
+        noteTombstonesExpired(before: now)
     }
 
     /// A machine takes those with it who run there.

@@ -31,6 +31,9 @@ package struct ClusterFigures: Sendable {
     package var stickChecks = 0
     /// Times that a node did not know a client that had been acknowledged before.
     package var lostRegistrations = 0
+    /// Writes that the APIs acknowledged to writers, and reads that checked them.
+    package var acknowledgedWrites = 0
+    package var writeChecks = 0
     package var faults: [ClusterFault.Kind: Int] = [:]
     // The worst of all runs.
     package var healMilliseconds: Int64 = 0
@@ -83,7 +86,7 @@ package struct ClusterFigures: Sendable {
             \.runs, \.events, \.packets, \.packetBytes, \.flipped, \.unreadable, \.babbled, \.pulls, \.pullsFailed,
             \.pages, \.sessions, \.packetSessions, \.packetSessionsFailed, \.resets, \.repairs, \.divergences,
             \.freshStarts, \.operations, \.lateKeys, \.adopted, \.endedAsSteward, \.stickChecks, \.lostRegistrations,
-            \.preservingRuns, \.preserved, \.keepingChecks,
+            \.preservingRuns, \.preserved, \.keepingChecks, \.acknowledgedWrites, \.writeChecks,
         ]
     }
 
@@ -114,6 +117,7 @@ package struct ClusterFigures: Sendable {
             \(repairs) repairs, \(freshStarts) fresh starts
             leases: \(adopted) adopted, \(endedAsSteward) ended by stewards, \(lostRegistrations) registered again, \
             \(stickChecks) looks at clients that stay with a node
+            APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
             preservation: \(preservingRuns) runs, \(preserved) leases kept, \(keepingChecks) ends looked at
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \
             \(lateKeys)

@@ -181,7 +181,7 @@ extension ClusterWorld {
     }
 
     private func instances(of service: String, _ process: ClusterProcess) -> Int {
-        books.keyBytes.count { process.registry.entry(namespace: .default, key: $0)?.indexedService == service }
+        books.keys.count { process.registry.entry($0)?.indexedService == service }
     }
 
     private func name(of entry: Entry) -> String { books.name(books.number(of: entry.key)) }

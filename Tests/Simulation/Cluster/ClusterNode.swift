@@ -62,6 +62,8 @@ final class ClusterProcess {
     var replicator: Replicator
     let registry: Registry
     let observer: ClusterObserver
+    /// Nil unless the scenario uses the APIs.
+    var apis: ClusterAPIServer?
     /// Which process of the machine it is, from 1.
     let boot: Int
     /// Of the registry, as far as it is known.
@@ -76,6 +78,8 @@ final class ClusterProcess {
     /// When it last began anew, in microseconds.
     var freshAt: Int64?
     var fencedAt: Int64?
+    /// When an entry was last removed here by the expiry of a later write that this process never received.
+    var supersededAt: [[UInt8]: Int64] = [:]
     /// What its preservation is to do.
     var keeping = ClusterKeeping()
 
@@ -137,7 +141,7 @@ struct ClusterDisk {
         var tombstone: KeptTombstone?
     }
 
-    private var rows: [[UInt8]: Row] = [:]
+    private var rows: [StoreKey: Row] = [:]
     private var leases: [LeaseID: KeptLease] = [:]
     private var origins: [UInt64: KeptOrigin] = [:]
     private var clock: KeptClock?
@@ -145,7 +149,7 @@ struct ClusterDisk {
     private var waiting: [(at: Int64, group: KeptGroup)] = []
 
     /// Microseconds after which what was written is on the disk.
-    private static let syncPause: Int64 = 1_000_000
+    static let syncPause: Int64 = 1_000_000
 
     mutating func write(_ group: KeptGroup, now: Int64) {
         waiting.append((now, group))
@@ -160,14 +164,15 @@ struct ClusterDisk {
 
     private mutating func fill(_ group: KeptGroup) {
         if group.isWhole { (rows, leases) = ([:], [:]) }
-        var notes: [[UInt8]: EntryNote] = [:]
-        for note in group.notes { notes[note.entry.key] = note }
-        var tombstones: [[UInt8]: Tombstone] = [:]
-        for tombstone in group.tombstones { tombstones[tombstone.key] = tombstone }
+        var notes: [StoreKey: EntryNote] = [:]
+        for note in group.notes { notes[StoreKey(note.entry.key, in: note.entry.namespace)] = note }
+        var tombstones: [StoreKey: Tombstone] = [:]
+        for tombstone in group.tombstones { tombstones[StoreKey(tombstone.key, in: tombstone.namespace)] = tombstone }
         for (key, note) in notes { rows[key] = row(note, tombstones[key], group.now) }
         for (key, tombstone) in tombstones where notes[key] == nil { rows[key] = row(nil, tombstone, group.now) }
-        for tombstone in group.forgotten where rows[tombstone.key]?.tombstone?.version == tombstone.version {
-            rows[tombstone.key] = nil
+        for tombstone in group.forgotten {
+            let key = StoreKey(tombstone.key, in: tombstone.namespace)
+            if rows[key]?.tombstone?.version == tombstone.version { rows[key] = nil }
         }
         for lease in group.leases { leases[lease.id] = lease }
         for id in group.endedLeases { leases[id] = nil }
@@ -194,7 +199,7 @@ struct ClusterDisk {
         sync(before: losesPower ? now - Self.syncPause : .max)
         waiting = []
         var content = KeptContent()
-        let sorted = rows.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+        let sorted = rows.sorted { $0.key < $1.key }
         content.entries = sorted.compactMap(\.value.entry)
         content.tombstones = sorted.compactMap(\.value.tombstone)
         content.leases = leases.values.sorted { $0.id < $1.id }

@@ -9,9 +9,9 @@ package struct ClusterResult: Sendable {
 package enum ClusterRunner {
     package static func run(
         _ scenario: ClusterScenario, bug: ClusterBug? = nil, hooks: ClusterHooks = ClusterHooks()
-    ) throws -> ClusterResult {
+    ) async throws -> ClusterResult {
         let world = try ClusterWorld(scenario, bug: bug, hooks: hooks)
-        let violation = world.run()
+        let violation = await world.run()
         return ClusterResult(scenario: scenario, violation: violation, figures: world.figures, trace: world.trace)
     }
 
@@ -27,7 +27,7 @@ package enum ClusterRunner {
                     var figures = ClusterFigures()
                     var failed: [ClusterResult] = []
                     for seed in seeds where seed % UInt64(threads) == thread {
-                        let result = try run(.draw(seed: seed))
+                        let result = try await run(.draw(seed: seed))
                         figures.add(result.figures)
                         if result.violation != nil { failed.append(result) }
                     }
@@ -47,7 +47,7 @@ package enum ClusterRunner {
 
 /// Makes a scenario that fails as small as it can be.
 package struct ClusterShrinker {
-    private let fails: (ClusterScenario) throws -> ClusterViolation?
+    private let fails: (ClusterScenario) async throws -> ClusterViolation?
     private let invariant: ClusterViolation.Invariant
     package private(set) var scenario: ClusterScenario
     package private(set) var violation: ClusterViolation
@@ -57,7 +57,7 @@ package struct ClusterShrinker {
     /// - Parameter runsMax: scenarios tried at most.
     package init(
         _ scenario: ClusterScenario, _ violation: ClusterViolation, runsMax: Int = 150,
-        fails: @escaping (ClusterScenario) throws -> ClusterViolation?
+        fails: @escaping (ClusterScenario) async throws -> ClusterViolation?
     ) {
         self.scenario = scenario
         self.violation = violation
@@ -67,41 +67,41 @@ package struct ClusterShrinker {
     }
 
     /// Drops kinds of faults, single ones, nodes, time, and what else is there, as long as the same invariant breaks.
-    package mutating func shrink() throws {
+    package mutating func shrink() async throws {
         var hasShrunk = true
         while hasShrunk, runs < runsMax {
             hasShrunk = false
             for kind in ClusterFault.Kind.allCases {
-                hasShrunk = try attempt { $0.faults.removeAll { $0.kind == kind } } || hasShrunk
+                hasShrunk = try await attempt { $0.faults.removeAll { $0.kind == kind } } || hasShrunk
             }
             for place in scenario.faults.indices.reversed() {
-                hasShrunk = try attempt { $0.faults.remove(at: place) } || hasShrunk
+                hasShrunk = try await attempt { $0.faults.remove(at: place) } || hasShrunk
             }
-            hasShrunk = try attempt { $0.dropNode() } || hasShrunk
-            hasShrunk = try attempt { $0.shorten() } || hasShrunk
+            hasShrunk = try await attempt { $0.dropNode() } || hasShrunk
+            hasShrunk = try await attempt { $0.shorten() } || hasShrunk
             for path in Self.counts {
-                hasShrunk = try attempt { $0[keyPath: path] = 0 } || hasShrunk
-                hasShrunk = try attempt { $0[keyPath: path] /= 2 } || hasShrunk
+                hasShrunk = try await attempt { $0[keyPath: path] = 0 } || hasShrunk
+                hasShrunk = try await attempt { $0[keyPath: path] /= 2 } || hasShrunk
             }
-            hasShrunk = try attempt { $0.isSealed = false } || hasShrunk
-            hasShrunk = try attempt { $0.isSerf = false } || hasShrunk
-            hasShrunk = try attempt { $0.hasDisk = false } || hasShrunk
-            hasShrunk = try attempt { $0.tombstones = 86_400 } || hasShrunk
-            hasShrunk = try attempt { $0.preservation = 0 } || hasShrunk
+            hasShrunk = try await attempt { $0.isSealed = false } || hasShrunk
+            hasShrunk = try await attempt { $0.isSerf = false } || hasShrunk
+            hasShrunk = try await attempt { $0.hasDisk = false } || hasShrunk
+            hasShrunk = try await attempt { $0.tombstones = 86_400 } || hasShrunk
+            hasShrunk = try await attempt { $0.preservation = 0 } || hasShrunk
         }
     }
 
     private static var counts: [WritableKeyPath<ClusterScenario, Int>] {
-        [\.renewing, \.putting, \.permanent, \.granted, \.contested]
+        [\.renewing, \.putting, \.permanent, \.granted, \.contested, \.writers]
     }
 
     /// - Returns: whether the changed scenario fails in the same way; then it is the one to go on with.
-    private mutating func attempt(_ change: (inout ClusterScenario) -> Void) throws -> Bool {
+    private mutating func attempt(_ change: (inout ClusterScenario) -> Void) async throws -> Bool {
         var smaller = scenario
         change(&smaller)
         guard smaller != scenario, runs < runsMax else { return false }
         runs += 1
-        guard let found = try fails(smaller), found.invariant == invariant else { return false }
+        guard let found = try await fails(smaller), found.invariant == invariant else { return false }
         (scenario, violation) = (smaller, found)
         return true
     }

@@ -46,6 +46,9 @@ package struct ClusterScenario: Hashable, Sendable {
     package var permanent = 3
     package var granted = 1
     package var contested = 1
+    /// Clients that each write one resource through one API at random nodes. With any of them, the clients above use
+    /// the APIs too.
+    package var writers = 0
     /// Length of the leases.
     package var lease: Int64 = 9_000
     /// What clients do beside heartbeats, in a minute.
@@ -64,6 +67,22 @@ package struct ClusterScenario: Hashable, Sendable {
     /// Whether all clocks show the same time.
     package var hasEqualClocks: Bool { !faults.contains { [.offset, .drift, .jump].contains($0.kind) } }
 
+    /// An upper limit, in milliseconds, of the difference between any two clocks during a run.
+    var clockSkew: Int64 {
+        faults.reduce(2) { sum, fault in
+            switch fault.kind {
+            case .offset, .jump: sum + abs(fault.amount)
+            case .drift: sum + abs(fault.amount) * calmAt / 1_000_000 + 1
+            default: sum
+            }
+        }
+    }
+
+    var usesAPIs: Bool { writers > 0 }
+
+    /// Whether tombstones expire within a run. Permanent entries then have the same retention as leased ones.
+    var hasShortRetention: Bool { tombstones < 1_000 }
+
     /// The rules of preservation, when there is any. A few leases are many here.
     package var rules: Preservation? {
         guard preservation > 0 else { return nil }
@@ -79,6 +98,15 @@ package struct ClusterScenario: Hashable, Sendable {
 
     /// A scenario with a random part of all that can go wrong.
     package static func draw(seed: UInt64) -> ClusterScenario {
+        var drawn = drawWithoutAPIs(seed: seed)
+        var random = SeededRandom(seed: seed ^ 0xa915_01dd_15c5)
+        drawn.writers = ClusterResource.API.allCases.count
+        if drawn.hasDisk, random.oneIn(3) { drawn.drawOldDisks(&random) }
+        return drawn
+    }
+
+    /// The same scenario without writers and old disks, in which clients call the store directly.
+    package static func drawWithoutAPIs(seed: UInt64) -> ClusterScenario {
         var random = SeededRandom(seed: seed)
         var drawn = ClusterScenario(seed: seed)
         drawn.nodes = random.oneIn(40) ? 8 + random.below(9) : 3 + [0, 0, 0, 1, 1, 2, 2, 3, 4][random.below(9)]
@@ -102,7 +130,7 @@ package struct ClusterScenario: Hashable, Sendable {
         drawn.contested = random.below(3)
         drawn.lease = Int64([6_000, 9_000, 15_000][random.below(3)])
         drawn.actions = [10, 30, 60, 150][random.below(4)]
-        if drawn.tombstones < 1_000 {
+        if drawn.hasShortRetention {
             // Removals are to be forgotten while something is wrong.
             drawn.chaos += 30_000
             drawn.actions = max(drawn.actions, 60)
@@ -134,13 +162,29 @@ package struct ClusterScenario: Hashable, Sendable {
         sortFaults()
     }
 
+    /// One old node among current ones, all nodes old, or one old node that empty ones join later.
+    private mutating func drawOldDisks(_ random: inout SeededRandom) {
+        let at = warmUp + 4_000 + Int64(random.below(Int(chaos) - 24_000))
+        let node = random.below(nodes)
+        let variant = random.below(3)
+        if variant == 0 {
+            faults.append(ClusterFault(.oldDisk, at: at, length: 1_000 + Int64(random.below(19_000)), node: node))
+        } else {
+            faults.append(ClusterFault(.outage, at: at, length: 3_000))
+        }
+        for empty in 0..<nodes where variant == 2 && empty != node {
+            faults.append(ClusterFault(.crash, at: at - 1, length: 3_000 + Int64(random.below(16_000)), node: empty))
+        }
+        sortFaults()
+    }
+
     private mutating func sortFaults() { faults.sort { ($0.at, $0.text) < ($1.at, $1.text) } }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
         // One run in twelve has none at all: then the bounds of calm times are looked at from the first moment.
         guard !random.oneIn(12) else { return }
-        // Silence is nothing to nodes that preserve nothing.
-        let all = ClusterFault.Kind.allCases.filter { $0 != .silence }
+        // These three are drawn separately.
+        let all = ClusterFault.Kind.allCases.filter { ![.silence, .oldDisk, .outage].contains($0) }
         var kinds = all.filter { _ in random.oneIn(4) }
         if kinds.isEmpty { kinds = [all[random.below(all.count)]] }
         for kind in kinds {
@@ -185,7 +229,7 @@ package struct ClusterScenario: Hashable, Sendable {
 
     private mutating func drawTrouble(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
         // Mostly within the time of removals: beyond it a node begins anew.
-        let longest = tombstones < 1_000 && !random.oneIn(4) ? tombstones * 500 : 30_000
+        let longest = hasShortRetention && !random.oneIn(4) ? tombstones * 500 : 30_000
         let length = Int64(100 + random.below(Int(random.oneIn(3) ? 3_000 : longest)))
         let at = warmUp + Int64(random.below(Int(chaos - min(length, chaos - 1_000))))
         let node = random.below(nodes)
@@ -224,7 +268,7 @@ extension ClusterScenario {
             guard parts.count == 2, read(parts[0], parts[1]) else { return nil }
         }
         guard (2...64).contains(nodes), tick > 0, lease > 0, page > 0, latency > 0, chaos >= 0, warmUp >= 0,
-            preservation >= 0, preservedMax >= 0,
+            writers >= 0, preservation >= 0, preservedMax >= 0,
             faults.allSatisfy({ $0.node < nodes && $0.other < nodes })
         else { return nil }
     }
@@ -258,7 +302,7 @@ extension ClusterScenario {
             ("queue", \.queue.wide), ("rate", \.rate.wide), ("renewing", \.renewing.wide),
             ("putting", \.putting.wide), ("permanent", \.permanent.wide), ("granted", \.granted.wide),
             ("contested", \.contested.wide), ("lease", \.lease), ("actions", \.actions.wide),
-            ("preservation", \.preservation), ("preservedmax", \.preservedMax),
+            ("writers", \.writers.wide), ("preservation", \.preservation), ("preservedmax", \.preservedMax),
         ]
     }
 }

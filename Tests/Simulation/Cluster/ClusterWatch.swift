@@ -40,7 +40,7 @@ extension ClusterWorld {
     /// How long the membership may take to be whole again.
     private static let healBound: Int64 = 60_000_000
 
-    private var live: [(node: ClusterNode, process: ClusterProcess)] {
+    var live: [(node: ClusterNode, process: ClusterProcess)] {
         nodes.compactMap { node in node.running.map { (node, $0) } }
     }
 
@@ -134,6 +134,10 @@ extension ClusterWorld {
         else { return }
         figures.stickChecks += 1
         for key in client.keys where !process.answers(key, now: node.clock.now) {
+            // The client has overwritten this node's value elsewhere, and no node has the new value any more. Keeping
+            // the old one would undo that write for good, so the entry must be absent until the next heartbeat fails
+            // and the client registers again.
+            if let removedAt = process.supersededAt[key], removedAt >= client.lastAck { continue }
             fail(
                 .absence,
                 "\(client.name) renews at n\(client.stickNode) alone since \(client.stickSince / 1_000) ms, last "
@@ -229,9 +233,9 @@ extension ClusterWorld {
     }
 
     private func difference(_ a: ClusterProcess, _ b: ClusterProcess) -> String {
-        for key in books.keyBytes.indices {
-            let mine = a.registry.operation(namespace: .default, key: books.keyBytes[key])
-            let theirs = b.registry.operation(namespace: .default, key: books.keyBytes[key])
+        for key in books.keys.indices {
+            let mine = a.registry.operation(books.keys[key])
+            let theirs = b.registry.operation(books.keys[key])
             if mine?.version != theirs?.version, mine?.value != nil || theirs?.value != nil {
                 let words = [mine, theirs].map { $0?.version.brief ?? "nothing" }
                 return "\(books.name(key)) is \(words[0]) and \(words[1])"
@@ -312,14 +316,14 @@ extension ClusterWorld {
         checkIncarnations(live)
         guard let first = live.first?.process.registry else { return }
         let contexts = live.map { $0.process.registry.context() }
-        for key in books.keyBytes.indices {
-            let bytes = books.keyBytes[key]
-            let shown = first.entry(namespace: .default, key: bytes).flatMap { _ in
-                first.operation(namespace: .default, key: bytes)
+        for key in books.keys.indices {
+            let stored = books.keys[key]
+            let shown = first.entry(stored).flatMap { _ in
+                first.operation(stored)
             }
             for (node, process) in live.dropFirst() {
-                let other = process.registry.entry(namespace: .default, key: bytes).flatMap { _ in
-                    process.registry.operation(namespace: .default, key: bytes)
+                let other = process.registry.entry(stored).flatMap { _ in
+                    process.registry.operation(stored)
                 }
                 if other != shown {
                     fail(

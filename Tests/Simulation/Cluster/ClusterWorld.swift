@@ -29,6 +29,8 @@ enum ClusterHappening {
     case left(node: Int, boot: Int)
     case heartbeat(client: Int)
     case action
+    case startWrites
+    case write(writer: Int, value: Int?)
     case babble(Int)
     case sample
     case flush
@@ -55,6 +57,7 @@ package final class ClusterWorld {
     var active: Set<Int> = []
     var books: ClusterBooks
     var clients: [ClusterClient] = []
+    var writers: [ClusterWriter] = []
     var watch = ClusterWatch()
     package var figures = ClusterFigures()
     /// A digest of everything that was delivered.
@@ -66,6 +69,7 @@ package final class ClusterWorld {
     var networkRandom: SeededRandom
     var coreRandom: SeededRandom
     var clientRandom: SeededRandom
+    var writerRandom: SeededRandom
     var planted: ClusterPlanted
 
     package init(_ scenario: ClusterScenario, bug: ClusterBug? = nil, hooks: ClusterHooks = ClusterHooks()) throws {
@@ -77,12 +81,13 @@ package final class ClusterWorld {
         networkRandom = SeededRandom(seed: seeds.next())
         coreRandom = SeededRandom(seed: seeds.next())
         clientRandom = SeededRandom(seed: seeds.next())
+        writerRandom = SeededRandom(seed: seeds.next())
         layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         var limits = RegistryLimits()
         limits.maxLeases = 1_000
         limits.feedEvents = 1_000
         limits.tombstoneMilliseconds = scenario.tombstones * 1_000
-        limits.permanentTombstoneMilliseconds = scenario.tombstones * 1_000
+        if scenario.hasShortRetention { limits.permanentTombstoneMilliseconds = limits.tombstoneMilliseconds }
         self.limits = limits
         books = ClusterBooks(nodes: scenario.nodes, tombstoneMilliseconds: limits.tombstoneMilliseconds)
         for number in 0..<scenario.nodes {
@@ -91,6 +96,7 @@ package final class ClusterWorld {
             nodes.append(node)
         }
         makeClients()
+        makeWriters()
     }
 
     // MARK: One run
@@ -98,7 +104,7 @@ package final class ClusterWorld {
     /// Runs to the end and checks everything on the way.
     ///
     /// - Returns: what is wrong, nil when nothing is.
-    package func run() -> ClusterViolation? {
+    package func run() async -> ClusterViolation? {
         for (place, fault) in scenario.faults.enumerated() {
             if fault.kind == .offset || fault.kind == .drift {
                 set(fault)
@@ -112,12 +118,13 @@ package final class ClusterWorld {
             heap.insert(.heartbeat(client: client), at: 2_000_000 + Int64(clientRandom.below(3_000_000)))
         }
         if scenario.actions > 0 { heap.insert(.action, at: 6_000_000) }
+        if !writers.isEmpty { heap.insert(.startWrites, at: 3_000_000) }
         heap.insert(.sample, at: 500_000)
-        if scenario.hasDisk { heap.insert(.flush, at: 100_000) }
+        if scenario.hasDisk { heap.insert(.flush, at: Self.flushInterval) }
         while violation == nil, !watch.isOver, let (time, event) = heap.removeFirst() {
             now = max(now, time)
             figures.events += 1
-            happen(event)
+            await happen(event)
         }
         figures.finish(self)
         return violation
@@ -134,7 +141,7 @@ package final class ClusterWorld {
         do throws(ClusterViolation) { try body() } catch { if violation == nil { violation = error } }
     }
 
-    private func happen(_ event: ClusterHappening) {
+    private func happen(_ event: ClusterHappening) async {
         switch event {
         case .wake(let number, let boot, let time): wake(nodes[number], boot, time)
         case .message(let number, let boot, let bytes):
@@ -152,13 +159,17 @@ package final class ClusterWorld {
         case .faultEnds(let place): end(place)
         case .left(let number, let boot):
             if nodes[number].process?.boot == boot { endProcess(nodes[number], gracefully: true) }
-        case .heartbeat(let client): heartbeat(client)
-        case .action: act()
+        case .heartbeat(let client): await heartbeat(client)
+        case .action: await act()
+        case .startWrites: await startWrites()
+        case .write(let writer, let value): await write(value, as: writer)
         case .babble(let place): babble(place)
-        case .sample: sample()
+        case .sample:
+            sample()
+            await checkAcknowledgedWrites()
         case .flush:
             for node in nodes { flush(node) }
-            heap.insert(.flush, at: now + 100_000)
+            heap.insert(.flush, at: now + Self.flushInterval)
         }
     }
 
@@ -176,7 +187,7 @@ package final class ClusterWorld {
             layout: layout, node: node.name, origin: origin, limits: limits, clock: planted.clock(of: node))
         hooks.made(registry, bug)
         let observer = ClusterObserver()
-        if let content { planted.restore(content, registry) }
+        if let content { planted.restore(content, registry, now: node.moment.unix) }
         if scenario.hasDisk { registry.startJournal(countMax: 100_000, isWhole: true) }
         var core = CoreSettings(
             name: NodeName(node.name), address: node.address, dialect: scenario.isSerf ? .serf : .plain,
@@ -191,6 +202,7 @@ package final class ClusterWorld {
         let process = ClusterProcess(
             member: member, replicator: replicator, registry: registry, observer: observer, boot: node.boots,
             startedAt: now)
+        if scenario.usesAPIs { process.apis = ClusterAPIServer(registry, on: node) }
         node.process = process
         books.begin(node.number, registry, isEmpty: content == nil)
         registry.addObserver(observer)
@@ -218,6 +230,9 @@ package final class ClusterWorld {
         node.inbox = []
         breakPulls(of: node.number)
     }
+
+    /// Microseconds between writes of the journal to the disk.
+    static let flushInterval: Int64 = 100_000
 
     func flush(_ node: ClusterNode) {
         guard scenario.hasDisk, let process = node.running else { return }
@@ -363,6 +378,9 @@ package final class ClusterWorld {
                         checkExpiry(of: change.key, change.previous?.version, by: node, process)
                     } else {
                         checkGivenUp(change, by: node, process)
+                        if change.previous?.version.isOfSameWrite(as: change.version) == false {
+                            process.supersededAt[change.key] = now
+                        }
                     }
                 }
                 check { () throws(ClusterViolation) in

@@ -1,0 +1,53 @@
+import Consul
+import EtcdAPI
+import Eureka
+import HTTPAdmin
+import HTTPServer
+import Logging
+import RegistryStore
+
+/// The request handlers of every API over one node's registry, configured as on a gossip node, without sockets.
+struct ClusterAPIServer {
+    private let router: Router
+    private let etcd: EtcdHTTPHandler
+
+    init(_ registry: Registry, on node: ClusterNode) {
+        let clock = node.registryClock
+        let counters = HTTPCounters()
+        let manners = Amalgam8Manners(clock: clock)
+        let leases = LeasePolicy(minMilliseconds: 1_000, maxMilliseconds: 3_600_000)
+        var routes = RouteTable<HTTPServer.Operation>()
+        Amalgam8Door(
+            registry: registry, writer: registry, leases: leases,
+            feed: EventFeed(registry: registry, counters: counters)
+        ).addRoutes(to: &routes)
+        DefinitionsDoor(registry: registry, writer: registry).addRoutes(to: &routes)
+        EurekaDoor(registry: registry, writer: registry, leases: leases, manners: manners, clock: clock)
+            .addRoutes(to: &routes)
+        ConsulDoor(
+            registry: registry, writer: registry,
+            agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), manners: manners,
+            looksAtTokens: false, decidesAlone: false
+        ).addRoutes(to: &routes)
+        router = Router(
+            routes: routes, manners: manners, authenticator: OpenAuthenticator(), counters: counters,
+            warnings: WarningLimiter(now: clock.monotonicMilliseconds),
+            logger: Logger(label: node.name) { _ in SwiftLogNoOpLogHandler() })
+
+        let numbers = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
+        let keyspace = Keyspace(registry: registry, numbers: numbers.tagged(UInt8(node.number + 1)), clock: clock)
+        var configuration = EtcdV3Configuration()
+        configuration.hasSeveralMembers = true
+        etcd = EtcdHTTPHandler(keyspace: keyspace, v3: EtcdV3(keyspace: keyspace, configuration: configuration))
+    }
+
+    func respond(to call: HTTPCall) async -> (status: Int, body: [UInt8]) {
+        guard call.target.hasPrefix("/v2/") || call.target.hasPrefix("/v3/") else {
+            let response = await router.respond(to: call)
+            return (response.status.code, response.bytes)
+        }
+        let response = await etcd.reply(to: call)
+        guard case .bytes(let body) = response.body else { return (response.status.code, []) }
+        return (response.status.code, body)
+    }
+}

@@ -1,0 +1,28 @@
+import Simulation
+import Testing
+
+/// Scenarios that once failed. They are written out, because what a seed draws changes with the simulator.
+struct ClusterRegressionTests {
+    @Test("a scenario that once failed breaks no invariant", arguments: scenarios.keys.sorted())
+    func replay(name: String) async throws {
+        let scenario = try #require(Self.scenarios[name].flatMap(ClusterScenario.init(text:)))
+        #expect(try await ClusterRunner.run(scenario).violation == nil)
+    }
+
+    static let scenarios = [
+        "a client renews at a node that missed its last write": """
+        seed=43910868189359 nodes=4 tick=100 latency=150 jitter=10 warmup=6000 chaos=68000 tombstones=86400 \
+        page=1024 queue=8388608 rate=65536 renewing=5 putting=1 permanent=1 granted=1 contested=0 lease=6000 \
+        actions=60 preservation=2000 preservedmax=8000 timing=fast serf=false sealed=true disk=true \
+        faults=split@23978+7266:0,2,7;pause@32028+3031:0,3,0;split@33907+12520:0,2,14;late@48180+8157:3,1,1769;\
+        split@48765+10259:3,0,10
+        """,
+        "equal writes and deletes at different nodes": "seed=1 writers=7",
+        "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
+        "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",
+        "one old disk among current ones": "seed=4 writers=7 faults=oldDisk@40000+25000:0,0,0",
+        "empty nodes join a node with an old disk": """
+        seed=5 writers=7 faults=crash@44999+22000:1,0,0;crash@44999+22000:2,0,0;outage@45000+3000:0,0,0
+        """,
+    ]
+}
