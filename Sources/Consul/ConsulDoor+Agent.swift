@@ -160,7 +160,9 @@ extension ConsulDoor {
             throw APIError(.badRequest, "Must provide node", detail: "Node: it is missing or empty")
         }
         if let service = try body.string("ServiceID"), !service.isEmpty {
-            _ = try await changes.deregister(node: node, id: service, in: request.namespace)
+            if try await !changes.deregister(node: node, id: service, in: request.namespace) {
+                try await changes.deregisterUnseen(node: node, id: service, in: request.namespace)
+            }
         } else if let check = try body.string("CheckID"), !check.isEmpty {
             try await changes.remove(check: check, onNode: node, in: request.namespace)
         } else {

@@ -299,9 +299,11 @@ extension Keyspace {
         return known
     }
 
-    /// What a put writes; a refresh of a registration that another door made keeps it the registration it is.
-    private func value(of write: KeyspaceWrite, over existing: Entry?) -> PutValue {
+    /// The value to put. A refresh keeps the current one, including a registration that was made through another API.
+    private func value(of write: KeyspaceWrite, over existing: Entry?) -> PutValue? {
         guard write.refresh, let existing else { return .bytes(write.value) }
+        // In a cluster, writing the value again would undo an earlier change that is still on its way to this node.
+        if registry.isReplicating { return nil }
         if let stored = existing.storedValue { return .bytes(stored) }
         return existing.registration.map { .registration($0) } ?? .bytes(registry.value(of: existing))
     }

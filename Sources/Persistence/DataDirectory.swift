@@ -19,6 +19,7 @@ package struct DataDirectoryError: Error, Hashable, Sendable, CustomStringConver
 /// | `registry.db`, `-wal`, `-shm` | the SQLite file, its log, and the log's index |
 /// | `lock` | locked by the process that uses the directory, and has its mark; then the seal of one that ended |
 /// | `registry.db-damaged-<time>` | a file that could not be read whole, with what its log had |
+/// | `discarded/<time>` | a data directory with the entries that replication discarded at that time |
 /// | `registry.db.new`, `registry.db.salvaged` | on the way to becoming `registry.db` |
 package final class DataDirectory: Sendable {
     package let path: String
@@ -315,7 +316,7 @@ package final class DataDirectory: Sendable {
         return now.isSame(as: last)
     }
 
-    private func freeName(_ name: String) -> String {
+    func freeName(_ name: String) -> String {
         var free = name
         var count = 1
         while exists(free) {
@@ -326,7 +327,7 @@ package final class DataDirectory: Sendable {
     }
 
     /// The time in UTC as it stands in names of files: `20260131T235959Z`.
-    private static func timeText() -> String {
+    static func timeText() -> String {
         let seconds = RegistryClock.system.unixMilliseconds() / 1000
         return CivilTime(unixMilliseconds: seconds * 1000).rfc3339.filter { $0 != "-" && $0 != ":" }
     }

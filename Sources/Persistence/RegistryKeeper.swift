@@ -58,7 +58,7 @@ package final class RegistryKeeper: Sendable {
 
     let registry: Registry
     let settings: Settings
-    let directory: DataDirectory
+    package let directory: DataDirectory
     let logger: Logger
     let state = Mutex(State())
     /// Writes groups, one at a time.

@@ -30,6 +30,7 @@ extension Registry {
             _ = state.core.feed.takeUnkeptPuts(keptThrough: state.core.revision)
             state.core.tombstones.news = TombstoneNews()
             state.core.leases.touched = []
+            state.core.repeatedWrites.unsaved = [:]
         }
     }
 
@@ -42,6 +43,7 @@ extension Registry {
             guard let journal = state.journal else { return (nil, nil) }
             let news = state.core.tombstones.takeNews()
             let touched = state.core.leases.takeTouched()
+            let repeatedWrites = state.core.repeatedWrites.takeUnsaved()
             let hasLostPuts = state.core.feed.hasLostPuts
             let unkept = state.core.feed.takeUnkeptPuts(keptThrough: known ?? 0)
             if journal.hasOverflowed || hasLostPuts {
@@ -60,6 +62,7 @@ extension Registry {
             }
             group.tombstones = news.made
             group.forgotten = news.forgotten
+            group.repeatedWrites = repeatedWrites
             for id in touched.sorted() {
                 if let slot = state.core.leases.slot(of: LeaseID(id)) {
                     group.leases.append(state.core.leases.kept(slot))
@@ -109,10 +112,12 @@ extension Registry.State {
     /// Gives up what was noted once it is too much, or once all of the store is to be kept anew.
     mutating func boundJournal() {
         guard let journal else { return }
-        let waiting = max(core.tombstones.news?.count ?? 0, core.leases.touched?.count ?? 0)
+        let waiting = max(
+            core.tombstones.news?.count ?? 0, core.leases.touched?.count ?? 0, core.repeatedWrites.unsaved?.count ?? 0)
         if waiting > journal.countMax { self.journal?.overflow() }
         guard self.journal?.hasOverflowed == true, waiting > 0 else { return }
         core.tombstones.news = TombstoneNews()
         core.leases.touched = []
+        core.repeatedWrites.unsaved = [:]
     }
 }

@@ -12,6 +12,9 @@ extension Registry {
         state.withLock { $0.core.startReplicating(hashKey: hashKey) }
     }
 
+    /// Whether this registry belongs to a gossip cluster.
+    package var isReplicating: Bool { locked { $0.core.replica != nil } }
+
     /// The origin of this process's operations.
     package var origin: UInt64 { locked { $0.core.clock.origin } }
 
@@ -100,8 +103,8 @@ extension Registry {
     ///     such a session up calls `takeHeld`.
     package func beginSession(isRepair: Bool = false, mayHold: Bool = false) -> SyncSession {
         locked { state in
-            var session = SyncSession(
-                context: state.core.wholeContext, origin: state.core.clock.origin, isRepair: isRepair, limits: limits)
+            var session = SyncSession(context: state.core.wholeContext, isRepair: isRepair, limits: limits)
+            session.isRejoining = state.core.isRejoining
             if mayHold, !isRepair, state.core.isBlank { session.filling = StoreFilling(state.core) }
             return session
         }
@@ -129,7 +132,7 @@ extension Registry {
         session.refused += progress.receipt.refused
         guard session.isWhole, let end = session.end else { return progress }
         defer { session.close() }
-        guard case .complete(let rows) = end, let joined = session.endContext, session.origin == origin else {
+        guard case .complete(let rows) = end, let joined = session.endContext else {
             progress.state = .void
             return progress
         }
@@ -137,20 +140,21 @@ extension Registry {
             progress.state = .refused(session.refused)
             return progress
         }
-        if let context = session.resetContext { drop(context, live: DotSet(session.live), &progress) }
-        let isJoined = locked { state in
-            // Somebody may have begun anew since the look above.
-            guard state.core.clock.origin == session.origin else { return false }
-            state.core.join(rows, joined, isReset: session.resetContext != nil, now: clock.now)
-            return true
+        if let context = session.resetContext, !discard(seenIn: context, live: DotSet(session.live), &progress) {
+            progress.state = .void
+            return progress
         }
-        progress.state = isJoined ? .complete : .void
+        let isReset = session.resetContext != nil
+        locked { $0.core.join(rows, joined, isReset: isReset, now: clock.now) }
+        progress.state = .complete
         return progress
     }
 
     /// Nil for a repair by somebody who lacks removals that are forgotten here: what was removed would come back.
     private func take(_ page: SyncPage, in session: SyncSession) -> MergeReceipt? {
-        guard session.isRepairing, let heard = session.resetContext else { return merge(page.operations) }
+        guard session.isRepairing, !session.isRejoining, let heard = session.resetContext else {
+            return merge(page.operations)
+        }
         let told = locked { state -> Told? in
             guard page.opening == nil || state.core.remembersAll(heard) else { return nil }
             let last = state.core.clock.sequence
@@ -164,26 +168,6 @@ extension Registry {
         return told.outcomes[0].mergeReceipt
     }
 
-    /// Entries looked at while the store is locked.
-    private static let dropSteps = 2000
-
-    private func drop(_ context: CausalContext, live: DotSet, _ progress: inout SyncProgress) {
-        var position: Dot? = .first
-        while let from = position {
-            let (told, resume, reasserted) = locked { state in
-                let result = state.core.drop(
-                    from: from, context: context, live: live, steps: Self.dropSteps, now: clock.now)
-                return (state.tell([result.outcome]), result.resume, result.reasserted)
-            }
-            finish(told)
-            progress.reasserted += reasserted
-            progress.dropped += told.outcomes[0].receipt.changes.count - reasserted
-            progress.receipt.add(told.outcomes[0].receipt)
-            position = resume
-            state.giveWay()
-        }
-    }
-
     // MARK: Rules of time
 
     /// Refuses what would make versions, with `unavailable`, or allows it again (nil).
@@ -191,20 +175,6 @@ extension Registry {
 
     /// How many instances a namespace may hold from now on; -1 sets no bound. What is there stays.
     package func setNamespaceCapacity(_ capacity: Int) { locked { $0.core.limits.namespaceCapacity = capacity } }
-
-    /// Whether the last agreement with a peer is longer ago than tombstones are kept: then others may have forgotten
-    /// removals that this node never heard of, and it has to `startFresh` before it syncs.
-    package var wasAloneTooLong: Bool { locked { $0.core.wasAloneTooLong(now: clock.now) } }
-
-    /// Drops what others may have removed, under a new origin; keeps and writes anew what is renewed here.
-    @discardableResult
-    package func startFresh(origin: UInt64) -> Receipt {
-        let told = locked { state in
-            state.tell([state.core.startFresh(origin: origin, now: clock.now)])
-        }
-        finish(told)
-        return told.outcomes[0].receipt
-    }
 }
 
 extension StoreCore {

@@ -13,11 +13,15 @@ package protocol RegistryObserver: AnyObject, Sendable {
     /// Called after a long batch (`ChangeBatch.isLong`), when others can use the store again and before its writer is
     /// answered: for work that only the writer has to wait for.
     func finishLongBatch()
+    /// Takes entries that were replaced by copies with a newer version. Nothing that clients see has changed, and the
+    /// revision stays. Observers that hold on to entries can release the old ones.
+    func registryDidRestamp(_ changes: [Change])
 }
 
 extension RegistryObserver {
     package var readsContent: Bool { true }
     package func finishLongBatch() {}
+    package func registryDidRestamp(_ changes: [Change]) {}
 }
 
 /// The registry: the one store of all doors, with one serial writer.
@@ -51,6 +55,7 @@ package final class Registry: Sendable {
         var waiters = ChangeWaiters()
         /// Nil while nobody keeps the registry on a disk.
         var journal: StoreJournal?
+        var discardHandler: DiscardHandler?
         var lockSteps = LockSteps()
     }
 
@@ -225,12 +230,18 @@ extension Registry.State {
         var hasChanged = false
         var concerned: [any RegistryObserver] = []
         for outcome in outcomes {
-            guard let batch = outcome.batch else { continue }
-            hasChanged = true
-            journal?.note(batch, leases: core.leases)
-            let observers = observers(of: batch)
-            for observer in observers { observer.registryDidChange(batch) }
-            if batch.isLong { concerned = observers }
+            if let batch = outcome.batch {
+                hasChanged = true
+                journal?.note(batch.changes, leases: core.leases)
+                let observers = observers(of: batch)
+                for observer in observers { observer.registryDidChange(batch) }
+                if batch.isLong { concerned = observers }
+            }
+            if !outcome.restamps.isEmpty {
+                journal?.note(outcome.restamps, leases: core.leases)
+                for observer in observers { observer.registryDidRestamp(outcome.restamps) }
+            }
+            if outcome.hasUnseenDeletes { journal?.noteOther() }
         }
         boundJournal()
         let waiters = hasChanged ? waiters.take(before: core.revision) : []

@@ -3,9 +3,13 @@ import Glibc
 extension RegistryClock {
     /// The clocks of the operating system. The monotonic one is the one `SystemTime.monotonicMilliseconds` reads, so
     /// that readers of `LeaseDeadlines` compare like with like.
-    package static let system = RegistryClock(
-        monotonicMilliseconds: { SystemTime.monotonicMilliseconds() },
-        unixMilliseconds: { SystemTime.unixMilliseconds() })
+    package static let system: RegistryClock = {
+        var clock = RegistryClock(
+            monotonicMilliseconds: { SystemTime.monotonicMilliseconds() },
+            unixMilliseconds: { SystemTime.unixMilliseconds() })
+        clock.unixMicroseconds = { SystemTime.unixNanoseconds() / 1000 }
+        return clock
+    }()
 }
 
 /// The system's clocks.

@@ -4,8 +4,11 @@ package struct Moment: Hashable, Sendable {
     package var monotonic: Int64
     /// Milliseconds since 1970-01-01 UTC.
     package var unix: Int64
+    /// Microseconds past `unix`, from 0 to 999. They order writes that different nodes accept in the same millisecond.
+    package var microseconds: Int64
 
-    package init(monotonic: Int64, unix: Int64) {
+    package init(monotonic: Int64, unix: Int64, microseconds: Int64 = 0) {
+        self.microseconds = microseconds
         self.monotonic = monotonic
         self.unix = unix
     }
@@ -17,6 +20,8 @@ package struct RegistryClock: Sendable {
     package let monotonicMilliseconds: @Sendable () -> Int64
     /// Milliseconds since 1970-01-01 UTC.
     package let unixMilliseconds: @Sendable () -> Int64
+    /// The same clock in microseconds, if it has that resolution.
+    var unixMicroseconds: (@Sendable () -> Int64)?
 
     package init(
         monotonicMilliseconds: @escaping @Sendable () -> Int64, unixMilliseconds: @escaping @Sendable () -> Int64
@@ -26,5 +31,10 @@ package struct RegistryClock: Sendable {
     }
 
     /// Both clocks at once.
-    package var now: Moment { Moment(monotonic: monotonicMilliseconds(), unix: unixMilliseconds()) }
+    package var now: Moment {
+        guard let time = unixMicroseconds?() else {
+            return Moment(monotonic: monotonicMilliseconds(), unix: unixMilliseconds())
+        }
+        return Moment(monotonic: monotonicMilliseconds(), unix: time / 1000, microseconds: time % 1000)
+    }
 }

@@ -15,6 +15,10 @@ package struct RegistryCounts: Hashable, Sendable {
     package var leases = 0
     package var tombstones = 0
     package var tombstoneBytes = 0
+    /// Tombstones that count towards the per-namespace limits on deletes of unseen keys and of ranges.
+    package var unseenTombstones = 0
+    /// Entries whose latest equal write is recorded locally instead of in a new version.
+    package var repeatedWrites = 0
     package var feedEvents = 0
     package var feedBytes = 0
     package var waiters = 0
@@ -37,6 +41,8 @@ package struct RegistryCounts: Hashable, Sendable {
     package var remoteBeyondLimit = 0
     /// Tombstones given up under the memory bound, before their time.
     package var tombstonesEvicted = 0
+    /// Tombstones dropped because of those per-namespace limits.
+    package var unseenTombstonesEvicted = 0
     /// Changes given up under the feed's bounds.
     package var feedEventsDropped = 0
     /// What was done while others waited for the store.

@@ -41,6 +41,12 @@ package struct RegistryLimits: Sendable {
     package var permanentTombstoneMilliseconds: Int64 = 30 * 24 * 3_600_000
     /// Memory for tombstones; the oldest go first.
     package var tombstoneBytes = 64 << 20
+    /// Tombstones per namespace for deletes of keys that the node did not have; the oldest go first.
+    package var unseenTombstonesPerNamespace = 10_000
+    /// Tombstones per namespace for deletes of whole ranges (`DeleteSelector`); the oldest go first.
+    package var rangeTombstonesPerNamespace = 256
+    /// An equal write of a leased entry counts as periodic if it follows the previous one within this time.
+    package var repeatedWriteMilliseconds: Int64 = 600_000
     /// `waiters`: tasks that wait for a change.
     package var maxWaiters = 65_536
     /// Skipped values kept for the admin call of each tenant, and of all tenants; further ones are only counted.

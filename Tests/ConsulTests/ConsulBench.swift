@@ -18,12 +18,12 @@ struct ConsulBench {
 
     init(
         authenticator: any Authenticator = OpenAuthenticator(), looksAtTokens: Bool = false,
-        waitingMax: Int = 100, writer: ((Registry) -> any RegistryWriter)? = nil
+        waitingMax: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
         let manners = Amalgam8Manners(clock: clock.registryClock)
         let registry = Registry(
-            layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
+            layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: origin,
             clock: clock.registryClock)
         self.registry = registry
         var routes = RouteTable<HTTPServer.Operation>()

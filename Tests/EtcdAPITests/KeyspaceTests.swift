@@ -25,6 +25,18 @@ struct KeyspaceTests {
         #expect(directory.text.contains("\"modifiedIndex\":2,\"createdIndex\":2}}"))
     }
 
+    @Test func inAClusterAnEqualSetIsAWriteButARefreshIsNot() async throws {
+        let door = try Door()
+        door.registry.startReplicating()
+        var operations: [UInt64] = []
+        for query in ["value=v", "refresh=true&prevExist=true", "refresh=true", "value=v"] {
+            door.clock.advance(milliseconds: 10)
+            #expect(try await door.send("PUT", "/v2/keys/a?ttl=30&" + query).text.contains("\"value\":\"v\""))
+            operations.append(door.registry.context().completeHead(origin: 7))
+        }
+        #expect(operations == [1, 1, 1, 2])
+    }
+
     @Test func keysThatAreNoCleanPathsHaveNoNode() async throws {
         let door = try Door()
         for key in ["a", "/a//b", "/a/", "/a/./b", "/a/../b", "//", "/a/b//", "noslash/x"] { try put(door, key) }

@@ -264,7 +264,7 @@ struct RestartTests {
         #expect(last.registry.state.withLock { $0.core.tombstones.floors } == [3: 2])
     }
 
-    @Test("Entries that go without a trace are gone after a restart, and those that come again are there")
+    @Test("Entries that are discarded without a tombstone are gone after a restart")
     func withoutTrace() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -280,9 +280,13 @@ struct RestartTests {
         }
         kept.registry.merge([operation("a", 1), operation("b", 2)])
         try await kept.keeper.settle()
-        // Drops both, for another node counts them, and forgets who made them: the second comes again as it was.
-        kept.registry.startFresh(origin: 77)
-        kept.registry.merge([operation("b", 2)])
+        // A reset session from a peer that has seen both and has only the second.
+        kept.registry.startReplicating()
+        let rows = [SyncOrigin(origin: 9, head: 2, gaps: [], floor: 0)]
+        var page = SyncPage(number: 0)
+        (page.opening, page.live, page.end) = (.reset(rows), [DotRange(origin: 9, sequences: 2...2)], .complete(rows))
+        var session = kept.registry.beginSession()
+        try kept.registry.receive(page, in: &session)
         try await kept.keeper.settle()
         let again = try Kept(try directory.copy(), clock: kept.clock)
         #expect(again.content == kept.content)
@@ -296,11 +300,11 @@ struct RestartTests {
         let kept = try Kept(directory, clock: clock)
         _ = kept.registry.agrees(with: kept.registry.summary())
         try await kept.keeper.settle()
-        #expect(!kept.registry.wasAloneTooLong)
+        #expect(kept.registry.takeIsolation() == nil)
         let soon = try Kept(try directory.copy(), clock: clock)
-        #expect(!soon.registry.wasAloneTooLong)
+        #expect(soon.registry.takeIsolation() == nil)
         clock.advance(milliseconds: RegistryLimits().tombstoneMilliseconds + 1)
-        #expect(try Kept(try directory.copy(), clock: clock).registry.wasAloneTooLong)
+        #expect(try Kept(try directory.copy(), clock: clock).registry.takeIsolation() != nil)
     }
 
     @Test("Ids that two keys claim belong to who had them")

@@ -18,7 +18,7 @@ final class ReplicatorNet {
 
     private enum Content {
         case message([UInt8])
-        case pull(id: UInt64, by: Int)
+        case pull(id: UInt64, by: Int, isRepair: Bool)
     }
 
     private(set) var nodes: [Node] = []
@@ -113,10 +113,10 @@ final class ReplicatorNet {
             guard random.below(100) >= lossPercent, let to = nodes.indices.first(where: { Self.name($0) == name })
             else { return }
             wire.append((now + Self.step * Int64(random.below(2)), to, .message(bytes)))
-        case .pull(let id, let name, _):
+        case .pull(let id, let name, let isRepair):
             pulls += 1
             guard let from = nodes.indices.first(where: { Self.name($0) == name }) else { return }
-            wire.append((now + 2 * Self.step, from, .pull(id: id, by: number)))
+            wire.append((now + 2 * Self.step, from, .pull(id: id, by: number, isRepair: isRepair)))
         }
     }
 
@@ -155,17 +155,17 @@ final class ReplicatorNet {
         for (_, to, content) in due {
             switch content {
             case .message(let bytes): if nodes[to].isUp, to != paused { give(.message(bytes), to: to) }
-            case .pull(let id, let puller):
-                give(.pulled(id: id, try pull(from: to, by: puller)), to: puller)
+            case .pull(let id, let puller, let isRepair):
+                give(.pulled(id: id, try pull(from: to, by: puller, isRepair: isRepair)), to: puller)
             }
         }
         for index in nodes.indices where index != paused { give(.tick, to: index) }
     }
 
-    private func pull(from: Int, by puller: Int) throws -> PullOutcome {
+    private func pull(from: Int, by puller: Int, isRepair: Bool) throws -> PullOutcome {
         guard nodes[from].isUp, nodes[puller].isUp else { return .failed(reason: "cut") }
-        var session = nodes[puller].registry.beginSession()
-        var source = nodes[from].registry.openSync(to: session.context)
+        var session = nodes[puller].registry.beginSession(isRepair: isRepair)
+        var source = nodes[from].registry.openSync(to: session.context, isRepair: isRepair)
         var state = SyncProgress.State.open
         while let page = nodes[from].registry.nextPage(of: &source) {
             state = try nodes[puller].registry.receive(page, in: &session).state

@@ -56,6 +56,13 @@ struct ConsulChanges: Sendable {
         return true
     }
 
+    /// Deregisters a service that this node does not have, in case its registration is on its way from another node.
+    func deregisterUnseen(node: String, id: String, in namespace: Namespace) async throws(APIError) {
+        let service = DeleteSelector.id(ServiceRecord.storeID(node: node, id: id), origin: ServiceRecord.origin)
+        let intents = registry.intents(deletingUnseen: service, in: namespace)
+        if !intents.isEmpty { try await apply(intents) }
+    }
+
     private func foreign(_ id: String, on node: String, in namespace: Namespace) -> Entry? {
         guard let entry = registry.entry(namespace: namespace, id: id), entry.instance?.origin != ServiceRecord.origin,
             ServiceRecord.node(of: entry) == node
@@ -110,13 +117,13 @@ struct ConsulChanges: Sendable {
         }
         switch holder {
         case .service:
-            try await change(holder, in: namespace, beats: [id]) { (known) throws(APIError) in
+            try await change(holder, in: namespace, beats: [id], reasserts: false) { (known) throws(APIError) in
                 guard var record = known else { throw Self.unknown(check: id) }
                 record.checks = try changed(record.checks)
                 return record
             }
         case .node(let name):
-            try await change(node: name, in: namespace, beats: [id]) { (known) throws(APIError) in
+            try await change(node: name, in: namespace, beats: [id], reasserts: false) { (known) throws(APIError) in
                 guard var record = known else { throw Self.unknown(check: id) }
                 record.checks = try changed(record.checks)
                 return record
@@ -186,9 +193,11 @@ struct ConsulChanges: Sendable {
 
     /// Writes what `body` makes of a node as it is, or of none; again when somebody else was quicker.
     ///
-    /// - Parameter beats: checks whose heartbeats begin anew.
+    /// - Parameters:
+    ///   - beats: the checks whose TTL restarts.
+    ///   - reasserts: whether an unchanged record still counts as a write in a cluster. Check results do not.
     func change(
-        node name: String, in namespace: Namespace, beats: [String],
+        node name: String, in namespace: Namespace, beats: [String], reasserts: Bool = true,
         by body: (NodeRecord?) throws(APIError) -> NodeRecord
     ) async throws(APIError) {
         let key = NodeRecord.key(of: name)
@@ -203,6 +212,8 @@ struct ConsulChanges: Sendable {
                     .put(
                         namespace: namespace.with(.consul), key: key, value: .bytes(record.value), lease: .permanent,
                         preconditions: [known?.entry.map { .modRevision($0.modRevision) } ?? .absent]))
+            } else if reasserts, registry.isReplicating {
+                intents.append(.reassert(namespace: namespace.with(.consul), key: key))
             }
             return intents
                 + self.beats(
@@ -217,7 +228,7 @@ struct ConsulChanges: Sendable {
         where entry.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: entry) == name {
             guard let id = entry.identity?.id else { continue }
             do throws(APIError) {
-                try await change(.service(id), in: namespace, beats: []) { (known) throws(APIError) in
+                try await change(.service(id), in: namespace, beats: [], reasserts: false) { (known) throws(APIError) in
                     guard let known else { throw Self.unknown(service: id) }
                     return known
                 }
@@ -234,14 +245,18 @@ struct ConsulChanges: Sendable {
         var intents = entries.map { Intent.delete(namespace: namespace, key: $0.key) }
         intents.append(.delete(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)))
         intents.append(.deleteRange(namespace: namespace.with(.consul), lower: beats.lower, upper: beats.upper))
+        let services = DeleteSelector.idPrefix(ServiceRecord.storeID(node: name, id: ""), origin: ServiceRecord.origin)
+        intents += registry.intents(deletingUnseen: services, in: namespace)
         try await apply(intents)
     }
 
     // MARK: Writing
 
     /// Writes what `body` makes of a service as it is, or of none.
+    ///
+    /// - Parameter reasserts: whether an unchanged record still counts as a write in a cluster. Check results do not.
     private func change(
-        _ holder: Holder, in namespace: Namespace, beats: [String],
+        _ holder: Holder, in namespace: Namespace, beats: [String], reasserts: Bool = true,
         by body: (ServiceRecord?) throws(APIError) -> ServiceRecord
     ) async throws(APIError) {
         guard case .service(let storeID) = holder else { return }
@@ -266,6 +281,8 @@ struct ConsulChanges: Sendable {
                     .put(
                         namespace: namespace, key: key, value: .registration(registration), lease: lease,
                         preconditions: intents.isEmpty ? [condition ?? .absent] : []))
+            } else if let entry, reasserts, registry.isReplicating {
+                intents.append(.reassert(namespace: namespace, key: entry.key))
             }
             return intents
                 + self.beats(

@@ -85,7 +85,14 @@ extension KeyValues {
         let index = try request.number("cas")
         if index != nil { try checkDecidesAlone() }
         return try await again(request.namespace) {
-            guard let known = entry(request) else { return [] }
+            guard let known = entry(request) else {
+                // Another node may have the key, so the delete has to leave tombstones.
+                guard index == nil, registry.isReplicating else { return [] }
+                return [
+                    .delete(namespace: namespace(of: request.namespace), key: Self.key(of: name)),
+                    .delete(namespace: request.namespace.with(.consul), key: Self.attributesKey(of: name)),
+                ]
+            }
             if let index, Int64(clamping: index) != known.modRevision { return nil }
             return deletion(
                 of: Array(name), attributes(request), index.map { _ in known.modRevision }, request.namespace)

@@ -110,6 +110,10 @@ package final class DNSView: RegistryObserver, Sendable {
         }
     }
 
+    package func registryDidRestamp(_ changes: [Change]) {
+        registryDidChange(ChangeBatch(revision: 0, changes: changes))
+    }
+
     package func finishLongBatch() {
         while state.withLock({ state in
             guard let isVisible = state.removeSome() else { return false }

@@ -100,7 +100,7 @@ final class ClusterWriter: Sendable {
                 expected: "one that has a place in the etcd cluster")
         }
         switch intent {
-        case .put, .renew: if keys.there(namespace, key) != nil { return }
+        case .put, .renew, .reassert: if keys.there(namespace, key) != nil { return }
         // Of another namespace, what has no place in the cluster is not here either.
         case .delete, .deleteRange: if namespace != .default || keys.range.contains(key) { return }
         }
@@ -375,7 +375,8 @@ extension Intent {
     /// What it is about: the namespace, and its key or the start of its range.
     fileprivate var place: (Namespace, [UInt8]) {
         switch self {
-        case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _):
+        case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
+            .reassert(let namespace, let key):
             return (namespace, key)
         case .deleteRange(let namespace, let lower, _): return (namespace, lower)
         }

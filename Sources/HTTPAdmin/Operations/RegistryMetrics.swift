@@ -88,6 +88,15 @@ package enum RegistryMetrics {
             counter(
                 "tombstones_evicted", "Removals forgotten before their time, since they took too much memory.",
                 counts.tombstonesEvicted),
+            gauge(
+                "unseen_tombstones", "Tombstones for deletes of ranges and of keys that this node did not have.",
+                counts.unseenTombstones),
+            counter(
+                "unseen_tombstones_evicted", "Such tombstones dropped early because of the per-namespace limit.",
+                counts.unseenTombstonesEvicted),
+            gauge(
+                "repeated_writes", "Entries whose periodic re-registrations are recorded locally instead of gossiped.",
+                counts.repeatedWrites),
             counter(
                 "feed_events_dropped", "Past changes no longer kept for watches, since newer ones took their place.",
                 counts.feedEventsDropped),

@@ -24,6 +24,9 @@ extension SQLiteDatabase {
         if !readBothEnds(&reading, reader) { try readEntries(&reading) }
         try reading.attempt("leases") { (reading) throws(SQLiteError) in try readLeases(&reading) }
         try reading.attempt("origins") { (reading) throws(SQLiteError) in try readOrigins(&reading) }
+        try reading.attempt("write times") { (reading) throws(SQLiteError) in
+            try RepeatedWriteTable.read(from: self, into: &reading)
+        }
         if try format >= 2 {
             try reading.attempt("history") { (reading) throws(SQLiteError) in try readHistory(&reading) }
             try reading.attempt("notes") { (reading) throws(SQLiteError) in try readNotes(&reading) }

@@ -49,6 +49,7 @@ struct RegistryFile: Sendable {
     private let putFact: SQLiteStatement
     private let putNote: SQLiteStatement
     private let dropNote: SQLiteStatement
+    private let repeatedWrites: RepeatedWriteTable
     private(set) var history: HistoryTable
     /// As the file has them.
     private(set) var facts: KeptFacts
@@ -75,6 +76,7 @@ struct RegistryFile: Sendable {
     private static let schema = """
         \(notesSchema)
         \(tenantsSchema)
+        \(RepeatedWriteTable.schema)
         CREATE TABLE entries(namespace TEXT NOT NULL, key BLOB NOT NULL, kind INTEGER NOT NULL, flags INTEGER NOT NULL,
           value BLOB, hlc INTEGER NOT NULL, origin INTEGER NOT NULL, sequence INTEGER NOT NULL, time INTEGER NOT NULL,
           lease INTEGER NOT NULL, length INTEGER NOT NULL, home TEXT, checksum INTEGER NOT NULL,
@@ -92,7 +94,7 @@ struct RegistryFile: Sendable {
 
     /// Brings a file of an older format to that of now, at once or not at all.
     static func upgrade(_ database: SQLiteDatabase) throws(SQLiteError) {
-        try database.execute(tenantsSchema)
+        try database.execute(tenantsSchema + RepeatedWriteTable.schema)
         guard try database.integer("PRAGMA user_version") == 1 else { return }
         do throws(SQLiteError) {
             try database.execute(
@@ -148,6 +150,7 @@ struct RegistryFile: Sendable {
         putFact = try SQLiteStatement(database, "INSERT OR REPLACE INTO facts VALUES(?1,?2,?3)")
         putNote = try SQLiteStatement(database, "INSERT OR REPLACE INTO notes VALUES(?1,?2,?3)")
         dropNote = try SQLiteStatement(database, "DELETE FROM notes WHERE key=?1")
+        repeatedWrites = try RepeatedWriteTable(database)
         history = try HistoryTable(database)
     }
 
@@ -226,9 +229,12 @@ struct RegistryFile: Sendable {
         if group.isWhole {
             try database.execute(
                 "DELETE FROM entries; DELETE FROM leases; DELETE FROM lease_tenants; DELETE FROM origins;")
+            try database.execute("DELETE FROM repeated_writes")
             (contextOrigins, floors) = ([:], [:])
         }
         try putWords(group)
+        try repeatedWrites.write(group.repeatedWrites)
+        logGrowth += group.repeatedWrites.count * Self.pageBytes
         for tombstone in group.forgotten { try forget(tombstone) }
         for lease in group.leases { try put(lease) }
         for id in group.endedLeases {
@@ -245,6 +251,7 @@ struct RegistryFile: Sendable {
     private mutating func fill(_ content: KeptContent) throws(SQLiteError) {
         for entry in content.entries { try put(Row(entry)) }
         for tombstone in content.tombstones { try put(Row(tombstone)) }
+        try repeatedWrites.write(content.repeatedWrites)
         for lease in content.leases { try put(lease) }
         for (origin, kept) in content.origins { try put(origin, kept) }
         if let clock = content.clock { try put(clock) }

@@ -62,7 +62,7 @@ struct WriteBatch {
                 guard let key = Self.key(of: key, in: namespace, registry) else { continue }
                 add(Write(key: key, condition: condition, isOfVersion: isOfVersion, index: index))
             case .put: throw .notForRedis
-            case .renew: throw .notForRedis
+            case .renew, .reassert: throw .notForRedis
             case .deleteRange: throw .notForRedis
             }
         }

@@ -87,8 +87,6 @@ package struct CausalContext: Hashable, Sendable {
     /// Forgets an origin, after which all its operations are unknown.
     mutating func forget(origin: UInt64) { origins[origin] = nil }
 
-    mutating func forgetAll() { origins = [:] }
-
     /// Puts what another node knows of an origin beside what is known here. The lowest gaps stay when there would be
     /// too many; what lies above them is forgotten and comes again.
     mutating func join(_ origin: UInt64, _ other: Origin) {

@@ -29,14 +29,24 @@ extension StoreCore {
         case .renew(let namespace, let key):
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             try renew(entry, &batch, now: now)
+        case .reassert(let namespace, let key): batch.reasserted.append(EntryKey(namespace, key))
         case .delete(let namespace, let key, let preconditions):
             let entry = namespaces[namespace]?.byKey.find(key)
             try check(preconditions, entry, at: place)
-            if let entry { delete(entry, &batch, now: now) }
+            if let entry {
+                delete(entry, &batch, now: now)
+            } else if preconditions.isEmpty {
+                try deleteUnseen(namespace, key, &batch, now: now)
+            }
         case .deleteRange(let namespace, let lower, let upper):
+            let range = KeyRange(lower: lower, upper: upper)
+            if replica != nil, !range.isEmpty {
+                let selector = DeleteSelector.keys(range)
+                try deleteUnseen(DeleteSelector.namespace(for: namespace), selector.key, &batch, now: now)
+            }
             guard let index = namespaces[namespace] else { return }
             let found = index.byKey.range(lower, upper, limit: .max, revision: revision)
-            remove(all: found.entries, in: index, &batch) { $0.next(.delete, over: $1.version.hlc, unix: now.unix) }
+            remove(all: found.entries, in: index, &batch) { $0.next(.delete, over: $1.version.hlc, now: now) }
         }
     }
 
@@ -56,7 +66,7 @@ extension StoreCore {
     }
 
     mutating func delete(_ entry: Entry, _ batch: inout Batch, now: Moment) {
-        let version = clock.next(.delete, over: entry.version.hlc, unix: now.unix)
+        let version = clock.next(.delete, over: entry.version.hlc, now: now)
         remove(entry, version: version, in: space(entry.namespace), &batch)
     }
 
@@ -90,8 +100,12 @@ extension StoreCore {
     /// Writes an entry again as it is, with the least version that wins: nobody asked for this, so it must not win over
     /// what somebody asks for elsewhere.
     mutating func rewrite(_ entry: Entry, over hlc: UInt64, _ batch: inout Batch) {
+        rewrite(entry, as: clock.least(.write, over: max(hlc, entry.version.hlc)), &batch)
+    }
+
+    /// Writes an entry again with the given version.
+    mutating func rewrite(_ entry: Entry, as version: Version, _ batch: inout Batch) {
         let index = space(entry.namespace)
-        let version = clock.least(.write, over: max(hlc, entry.version.hlc))
         let current = Entry(
             in: entry.space, key: entry.key, content: entry.content, storedValue: entry.storedValue,
             lease: entry.lease, deadlineSlot: entry.deadlineSlot, version: version,
@@ -134,7 +148,7 @@ extension StoreCore {
         let lease = try take(request, in: namespace, of: previous, isSameValue: draft.isSame, &batch, now: now)
         let isEqual = draft.isSame && lease.isSame && previous != nil
         let version: Version
-        if let previous, isEqual {
+        if let previous, isEqual, keepsVersion(previous, isRenewal: value == nil, &batch, now: now) {
             version = previous.version
         } else {
             var known = known(previous, namespace, key, batch)
@@ -144,7 +158,8 @@ extension StoreCore {
             {
                 known = max(known ?? 0, other.version.hlc)
             }
-            version = clock.next(.write, over: known, unix: now.unix)
+            version = clock.next(.write, over: known, now: now)
+            if isEqual, lease.id != nil { batch.repeats.append((EntryKey(namespace, key), version.hlc)) }
         }
         if !draft.isSame { draft.shareTexts(in: index, beside: neighbour) }
         let due =
@@ -165,17 +180,29 @@ extension StoreCore {
         if let reason = draft.skipReason {
             batch.skipped[batch.changes.count] = SkippedValue(namespace: namespace, key: key, reason: reason)
         }
+        // An equal write with a new version can take over a contested instance ID.
+        let isChanged = !isEqual || version != previous?.version && due.identity != previous?.derivedIdentity
         batch.changes.append(
             Change(
-                kind: .write, previous: previous, current: current, contentChanged: !isEqual, version: version,
+                kind: .write, previous: previous, current: current, contentChanged: isChanged, version: version,
                 isRenewal: value == nil && request.isOfOneEntry && previous?.lease == lease.id))
+    }
+
+    /// Whether an equal put leaves the entry's version alone. A put without a value only renews the lease.
+    private mutating func keepsVersion(_ entry: Entry, isRenewal: Bool, _ batch: inout Batch, now: Moment) -> Bool {
+        guard !isRenewal else { return true }
+        let order = order(ofEqualWriteOver: entry, now: now)
+        if order == .recordedTime {
+            batch.repeats.append((EntryKey(entry), clock.advance(over: entry.version.hlc, now: now)))
+        }
+        return order != .newVersion
     }
 
     /// The hybrid time that a write of this key must be newer than.
     private func known(_ previous: Entry?, _ namespace: Namespace, _ key: [UInt8], _ batch: Batch) -> UInt64? {
         if let previous { return previous.version.hlc }
-        if batch.hasRemovals { return clock.last }
-        return tombstones.find(namespace, key)?.version.hlc
+        let buried = tombstones.find(namespace, key)?.version.hlc
+        return batch.hasRemovals ? max(clock.last, buried ?? 0) : buried
     }
 
     private func checkRoom(
@@ -268,7 +295,7 @@ extension Intent {
     var namespace: Namespace {
         switch self {
         case .put(let namespace, _, _, _, _), .renew(let namespace, _), .delete(let namespace, _, _),
-            .deleteRange(let namespace, _, _):
+            .deleteRange(let namespace, _, _), .reassert(let namespace, _):
             return namespace
         }
     }

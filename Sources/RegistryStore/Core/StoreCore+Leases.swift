@@ -81,7 +81,7 @@ extension StoreCore {
         guard let slot = leases.slot(of: id, in: namespace) else { throw .unknownLease(id) }
         if let keepingFailure { throw keepingFailure }
         var batch = beginBatch()
-        removeEntries(of: slot, &batch) { $0.next(.delete, over: $1.version.hlc, unix: now.unix) }
+        removeEntries(of: slot, &batch) { $0.next(.delete, over: $1.version.hlc, now: now) }
         batch.ended.append(slot)
         return commit(batch, now: now)
     }
@@ -113,7 +113,7 @@ extension StoreCore {
     /// Ends a lease and its entries, each by an expiry of the very version it has. Nil when nothing hung on the lease.
     mutating func expire(_ slot: UInt32, now: Moment) -> Outcome? {
         var batch = beginBatch()
-        removeEntries(of: slot, &batch) { $0.expiry(of: $1.version, unix: now.unix) }
+        removeEntries(of: slot, &batch) { $0.expiry(of: $1.version, now: now) }
         batch.ended.append(slot)
         let outcome = commit(batch, now: now)
         return outcome.batch == nil ? nil : outcome

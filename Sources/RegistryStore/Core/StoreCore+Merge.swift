@@ -42,12 +42,16 @@ extension StoreCore {
                 settle(&self, operation, current, &batch)
                 continue
             }
+            if overrule(operation, over: current, &batch, now: now) { continue }
             fresh.append(operation)
             if known == nil, new.hasRoom, gather(operation, in: index, &new, &batch, now: now) { continue }
             if let value = operation.value {
                 write(operation, value, over: current, in: index, &batch, now: now)
             } else if let current {
                 end(current, by: operation, in: index, &batch, now: now)
+            } else if operation.version.kind == .delete, operation.wasLeased {
+                // A peer's delete of an unseen key arrives in this form, and the same limit applies to it here.
+                tombstones.insertUnseen(index.namespace, operation.key, operation.version, at: now.monotonic)
             } else {
                 tombstones.insert(
                     index.namespace, operation.key, operation.version, at: now.monotonic,
@@ -61,6 +65,23 @@ extension StoreCore {
         outcome.refused = refused
         counters.remoteRefused += refused
         return outcome
+    }
+
+    /// Settles an operation that beats the key's version but is older than a write or delete that has no version for
+    /// this key yet. Returns false if there is no such write or delete.
+    private mutating func overrule(
+        _ operation: RemoteOperation, over current: Entry?, _ batch: inout Batch, now: Moment
+    ) -> Bool {
+        let written = current.flatMap { repeatedWrites.isEmpty ? nil : repeatedWrites.times[EntryKey($0)] }
+        if let time = selectorDeleteTime(of: operation, now: now), time > written ?? 0 {
+            delete(selected: operation, over: current, at: time, &batch, now: now)
+            return true
+        }
+        guard let current, let written, beats(operation, repeatedWriteAt: written, of: current, now: now) else {
+            return false
+        }
+        restamp(current, as: clock.stamp(.write, hlc: written), &batch)
+        return true
     }
 
     /// What has an origin of this process was made here, or is a lie.
@@ -118,6 +139,10 @@ extension StoreCore {
         _ operation: RemoteOperation, _ value: PutValue, over previous: Entry?, in index: NamespaceIndex,
         _ batch: inout Batch, now: Moment
     ) {
+        if let previous, isRestamp(operation, of: previous) {
+            _ = hold(operation, of: previous, &batch, now: now)
+            return restamp(previous, as: operation.version, &batch)
+        }
         var draft = draft(of: value, key: operation.key, in: index)
         draft.shareTexts(in: index)
         let lease = hold(operation, of: previous, &batch, now: now)
@@ -243,14 +268,16 @@ extension StoreCore {
 }
 
 extension RegistryLimits {
+    /// Whether an operation of another node may have this key and namespace.
+    func accept(key: [UInt8], in namespace: Namespace) -> Bool {
+        !key.isEmpty && key.count <= maxKeyBytes && !namespace.text.utf8.contains(0)
+            && namespace.text.utf8.count <= maxNamespaceBytes
+    }
+
     /// Whether an operation of another node can be taken over.
     func accept(_ operation: RemoteOperation) -> Bool {
-        guard (operation.value != nil) == (operation.version.kind == .write), !operation.key.isEmpty else {
-            return false
-        }
-        guard operation.version.sequence > 0 else { return false }
-        guard operation.key.count <= maxKeyBytes, !operation.namespace.text.utf8.contains(0),
-            operation.namespace.text.utf8.count <= maxNamespaceBytes
+        guard (operation.value != nil) == (operation.version.kind == .write), operation.version.sequence > 0,
+            accept(key: operation.key, in: operation.namespace)
         else { return false }
         if let lease = operation.lease {
             guard lease.id.rawValue != 0, (0...maxLeaseMilliseconds).contains(lease.milliseconds),

@@ -62,7 +62,7 @@ extension StoreCore {
         if let previous, isEqual {
             version = previous.version
         } else {
-            version = clock.next(.write, over: previous?.version.hlc ?? clock.last, unix: now.unix)
+            version = clock.next(.write, over: previous?.version.hlc ?? clock.last, now: now)
         }
         let current = Entry(
             in: index.space, key: previous?.key ?? value.key, content: draft.content,
@@ -160,10 +160,10 @@ extension StoreCore {
     private mutating func take(_ entry: Entry, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment) {
         let version: Version
         if entry.lease != nil, let overdue = mirror.ended[entry.deadlineSlot] {
-            version = clock.expiry(of: entry.version, unix: now.unix)
+            version = clock.expiry(of: entry.version, now: now)
             leases.endMirrored(entry.deadlineSlot, overdue: overdue, now: now)
         } else {
-            version = clock.next(.delete, over: entry.version.hlc, unix: now.unix)
+            version = clock.next(.delete, over: entry.version.hlc, now: now)
         }
         if entry.lease != nil { mirror.touched.insert(entry.deadlineSlot) }
         remove(entry, version: version, in: space(entry.namespace), &batch)
@@ -219,6 +219,7 @@ extension StoreCore {
         case .renew(let namespace, let key):
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             return [.renew(entry)]
+        case .reassert: return []
         case .deleteRange(let namespace, let lower, let upper):
             let entries = range(namespace, lower: lower, upper: upper, limit: .max).entries
             try perform(intent, at: place, &batch, now: now)

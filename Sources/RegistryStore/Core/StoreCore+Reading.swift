@@ -107,6 +107,9 @@ extension StoreCore {
         counts.leases = leases.count
         counts.tombstones = tombstones.count
         counts.tombstoneBytes = tombstones.bytes
+        counts.unseenTombstones = tombstones.unseenCount
+        counts.unseenTombstonesEvicted = tombstones.unseenEvicted
+        counts.repeatedWrites = repeatedWrites.times.count
         counts.feedEvents = feed.count
         counts.feedBytes = feed.bytes
         counts.skippedValues = skipped.count

@@ -36,6 +36,10 @@ struct StoreCore: ~Copyable {
     var lastSweep: Int64 = 0
     /// When a session with a peer was completed, or a peer had nothing new, in monotonic milliseconds; nil before that.
     var lastSync: Int64?
+    /// See `Registry.setRejoining`.
+    var isRejoining = false
+    var repeatedWrites = RepeatedWrites()
+    var silentOperations = SilentOperations()
     /// Reset sessions completed here: what they removed has left no trace for those whom this node tells.
     var resetsJoined = 0
     /// What replication looks entries up by; nil until the node is one of a cluster.
@@ -114,6 +118,14 @@ struct StoreCore: ~Copyable {
         var freed: [(namespace: Namespace, id: String)] = []
         /// Slots of leases counted elsewhere whose heartbeats are to be passed on.
         var forwarded: [UInt32] = []
+        /// Keys of `Intent.reassert`, which takes effect on commit.
+        var reasserted: [EntryKey] = []
+        /// Entries that got a new version and nothing else. These are not among `changes`.
+        var restamps: [Change] = []
+        /// Times of equal writes for `repeatedWrites`.
+        var repeats: [(EntryKey, UInt64)] = []
+        /// Tombstones of missing keys, which are stored on commit.
+        var unseenDeletes: [(EntryKey, Version)] = []
         /// A removal in this batch: a later put of the key must be newer than it.
         var hasRemovals = false
         /// Tombstones were kept as the changes came, as a batch can that is never taken back.
@@ -138,6 +150,10 @@ struct StoreCore: ~Copyable {
         var refused = 0
         /// What the batch made the store forget; freed with the outcome.
         var gone: [any Sendable] = []
+        /// Entries that got a new version and nothing else.
+        var restamps: [Change] = []
+        /// Whether there are new tombstones that no change accounts for.
+        var hasUnseenDeletes = false
     }
 
     func beginBatch() -> Batch { Batch(revision: nextRevision, clockBefore: clock) }
@@ -152,15 +168,21 @@ struct StoreCore: ~Copyable {
 
     /// Makes a batch final: ends leases, keeps tombstones, appends to the feed.
     mutating func commit(_ batch: consuming Batch, now: Moment) -> Outcome {
+        for key in batch.reasserted { reassert(key, &batch, now: now) }
         settleIDs(&batch)
         for slot in batch.ended { leases.release(slot) }
         releaseLeft(batch.left)
         counters.renewals += batch.renewals
         for slot in batch.forwarded { _ = forward(slot, now: now) }
-        guard !batch.changes.isEmpty else {
-            return Outcome(receipt: Receipt(revision: revision, changes: []))
-        }
         if !batch.hasTombstones { bury(batch.changes[...], run: batch.run, now: now) }
+        commitUnseenDeletes(batch, now: now)
+        let restamps = commitEqualWrites(batch)
+        let hasUnseenDeletes = !batch.unseenDeletes.isEmpty
+        guard !batch.changes.isEmpty else {
+            return Outcome(
+                receipt: Receipt(revision: revision, changes: []), restamps: restamps,
+                hasUnseenDeletes: hasUnseenDeletes)
+        }
         counters.note(batch.changes.span)
         let notices = noteSkipped(batch)
         revision = batch.revision
@@ -170,7 +192,7 @@ struct StoreCore: ~Copyable {
         if let gone = append(result) { batch.gone.append(gone) }
         return Outcome(
             receipt: Receipt(revision: revision, changes: Self.asked(batch.changes)), batch: result,
-            skipped: notices, gone: batch.gone)
+            skipped: notices, gone: batch.gone, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes)
     }
 
     /// Remembers the values of a batch that are skipped, and forgets those that it replaces.

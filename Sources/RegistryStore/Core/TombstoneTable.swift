@@ -7,11 +7,15 @@ package final class Tombstone: Sendable {
     package let removedAt: Int64
     /// Whether the entry had a lease, which shortens how long the tombstone is kept.
     package let wasLeased: Bool
+    /// Whether it counts towards the per-namespace limit on deletes of unseen keys.
+    fileprivate let isUnseen: Bool
     fileprivate let slot: UInt32
 
     fileprivate init(
-        namespace: Namespace, key: [UInt8], version: Version, removedAt: Int64, wasLeased: Bool, slot: UInt32
+        namespace: Namespace, key: [UInt8], version: Version, removedAt: Int64, wasLeased: Bool, isUnseen: Bool,
+        slot: UInt32
     ) {
+        self.isUnseen = isUnseen
         self.namespace = namespace
         self.key = key
         self.version = version
@@ -45,6 +49,15 @@ struct TombstoneTable: ~Copyable {
     private var leased = SlotList()
     private var permanent = SlotList()
     private var free = SlotList()
+    /// The tombstones of unseen keys in each namespace, oldest first. Range selectors are not among them.
+    private var unseen: [Namespace: (slots: SlotList, count: Int)] = [:]
+    private var unseenLinks = SlotLinks()
+    /// The selectors that match ranges, by the namespace that holds them, oldest first.
+    private(set) var rangeSelectors: [Namespace: [Tombstone]] = [:]
+    private var selectorCount = 0
+    /// How many tombstones the two per-namespace limits apply to, and how many they have evicted.
+    private(set) var unseenCount = 0
+    private(set) var unseenEvicted = 0
     private(set) var bytes = 0
     /// Given up under the memory bound.
     private(set) var evicted = 0
@@ -59,15 +72,22 @@ struct TombstoneTable: ~Copyable {
     private let leasedKeep: Int64
     private let permanentKeep: Int64
     private let originsMax: Int
+    private let unseenMax: Int
+    private let rangeSelectorsMax: Int
 
     init(limits: RegistryLimits) {
         bytesMax = limits.tombstoneBytes
         leasedKeep = limits.tombstoneMilliseconds
         permanentKeep = limits.permanentTombstoneMilliseconds
         originsMax = limits.maxOrigins
+        unseenMax = limits.unseenTombstonesPerNamespace
+        rangeSelectorsMax = limits.rangeTombstonesPerNamespace
     }
 
     var count: Int { tree.count }
+
+    /// Whether any tombstone is a `DeleteSelector`.
+    var hasSelectors: Bool { selectorCount > 0 }
 
     /// Begins to keep what `forEach(from:)` walks.
     mutating func startReplicating() {
@@ -92,11 +112,6 @@ struct TombstoneTable: ~Copyable {
 
     mutating func forgetFloor(of origin: UInt64) { floors[origin] = nil }
 
-    mutating func forgetFloors() {
-        floors = [:]
-        hasLostFloors = false
-    }
-
     func find(_ namespace: Namespace, _ key: [UInt8]) -> Tombstone? {
         tree.isEmpty ? nil : tree.find(TombstoneOrder.probe(namespace, key))
     }
@@ -109,9 +124,57 @@ struct TombstoneTable: ~Copyable {
 
     /// Remembers a removal; an older tombstone of the key is forgotten. O(log n), and what the bound makes go.
     mutating func insert(_ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64, wasLeased: Bool) {
-        let tombstone = make(namespace, key, version, at: now, wasLeased: wasLeased)
+        let isSelector = DeleteSelector.isSelector(in: namespace)
+        add(make(namespace, key, version, at: now, wasLeased: wasLeased, isUnseen: isSelector))
+    }
+
+    /// Remembers the delete of a key that has no entry here. The tombstone has the shorter retention and counts towards
+    /// its namespace's limit, unless it replaces the tombstone of a real entry, whose retention it inherits.
+    mutating func insertUnseen(_ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64) {
+        let older = find(namespace, key)
+        add(
+            make(
+                namespace, key, version, at: now, wasLeased: older?.wasLeased ?? true,
+                isUnseen: older?.isUnseen ?? true))
+    }
+
+    private mutating func add(_ tombstone: Tombstone) {
         if let older = tree.insert(tombstone) { release(older) }
+        while tombstone.isUnseen, let oldest = oldestOverLimit(in: tombstone.namespace) {
+            forget(oldest)
+            unseenEvicted += 1
+        }
         keepBound()
+    }
+
+    private func oldestOverLimit(in namespace: Namespace) -> Tombstone? {
+        if let list = unseen[namespace], list.count > unseenMax { return first(of: list.slots) }
+        return rangeSelectors[namespace].flatMap { $0.count > rangeSelectorsMax ? $0.first : nil }
+    }
+
+    private mutating func track(unseen tombstone: Tombstone) {
+        let namespace = tombstone.namespace
+        unseenCount += 1
+        if DeleteSelector.isSelector(in: namespace) { selectorCount += 1 }
+        guard !DeleteSelector.isRange(namespace, tombstone.key) else {
+            return rangeSelectors[namespace, default: []].append(tombstone)
+        }
+        var list = unseen[namespace] ?? (SlotList(), 0)
+        unseenLinks.append(tombstone.slot, to: &list.slots)
+        unseen[namespace] = (list.slots, list.count + 1)
+    }
+
+    private mutating func untrack(unseen tombstone: Tombstone) {
+        let namespace = tombstone.namespace
+        unseenCount -= 1
+        if DeleteSelector.isSelector(in: namespace) { selectorCount -= 1 }
+        if DeleteSelector.isRange(namespace, tombstone.key) {
+            rangeSelectors[namespace]?.removeAll { $0 === tombstone }
+            if rangeSelectors[namespace]?.isEmpty == true { rangeSelectors[namespace] = nil }
+        } else if var list = unseen[namespace] {
+            unseenLinks.remove(tombstone.slot, from: &list.slots)
+            unseen[namespace] = list.count > 1 ? (list.slots, list.count - 1) : nil
+        }
     }
 
     /// As for one removal after the other, at less cost when their keys lie close together. Each key is there once.
@@ -129,11 +192,14 @@ struct TombstoneTable: ~Copyable {
 
     /// Makes a tombstone with its place in all orders but that of keys.
     private mutating func make(
-        _ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64, wasLeased: Bool
+        _ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64, wasLeased: Bool,
+        isUnseen: Bool = false
     ) -> Tombstone {
         let slot = takeSlot()
         let tombstone = Tombstone(
-            namespace: namespace, key: key, version: version, removedAt: now, wasLeased: wasLeased, slot: slot)
+            namespace: namespace, key: key, version: version, removedAt: now, wasLeased: wasLeased,
+            isUnseen: isUnseen, slot: slot)
+        if isUnseen { track(unseen: tombstone) }
         slots[Int(slot)] = tombstone
         news?.made.append(tombstone)
         dots?.insert(tombstone)
@@ -152,6 +218,7 @@ struct TombstoneTable: ~Copyable {
     private mutating func takeSlot() -> UInt32 {
         if let slot = links.popFirst(&free) { return slot }
         links.grow()
+        unseenLinks.grow()
         slots.append(nil)
         return UInt32(slots.count - 1)
     }
@@ -186,6 +253,7 @@ struct TombstoneTable: ~Copyable {
             if dots?.find(dot) === tombstone { dots?.remove(dot) }
         }
         bytes -= tombstone.cost
+        if tombstone.isUnseen { untrack(unseen: tombstone) }
         let slot = tombstone.slot
         if tombstone.wasLeased { links.remove(slot, from: &leased) } else { links.remove(slot, from: &permanent) }
         slots[Int(slot)] = nil

@@ -103,7 +103,7 @@ extension Intent {
     fileprivate var valueBytes: Int {
         switch self {
         case .put(_, _, .bytes(let bytes)?, _, _): bytes.count
-        case .put, .renew, .delete, .deleteRange: 0
+        case .put, .renew, .reassert, .delete, .deleteRange: 0
         }
     }
 

@@ -253,6 +253,8 @@ package struct KeptContent: Hashable, Sendable {
     package var tombstones: [KeptTombstone] = []
     /// Granted leases.
     package var leases: [KeptLease] = []
+    /// The hybrid time of the latest equal write of periodically rewritten entries.
+    package var repeatedWrites: [EntryKey: UInt64] = [:]
     /// By origin.
     package var origins: [UInt64: KeptOrigin] = [:]
     /// Nil when nothing has been kept yet.
@@ -293,6 +295,8 @@ package struct KeptGroup: Sendable {
     package var forgotten: [Tombstone] = []
     package var leases: [KeptLease] = []
     package var endedLeases: [LeaseID] = []
+    /// Changes to `KeptContent.repeatedWrites`, with 0 for removed keys.
+    package var repeatedWrites: [EntryKey: UInt64] = [:]
     /// As they are after all of this.
     package var context: CausalContext
     package var floors: [UInt64: UInt64]
@@ -303,7 +307,7 @@ package struct KeptGroup: Sendable {
     package var position = 0
 
     package var changeCount: Int {
-        notes.count + tombstones.count + forgotten.count + leases.count + endedLeases.count
+        notes.count + tombstones.count + forgotten.count + leases.count + endedLeases.count + repeatedWrites.count
     }
 }
 

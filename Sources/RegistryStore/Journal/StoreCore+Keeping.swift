@@ -4,7 +4,7 @@ extension StoreCore {
         steps.add(namespaces.count)
         return StoreContent(
             spaces: namespaces.values.map { ($0.namespace, $0.byKey) }, leases: leases.facts,
-            tombstones: tombstones.byKey)
+            tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times)
     }
 
     /// The state that belongs to no key.
@@ -30,6 +30,7 @@ struct StoreContent: Sendable {
     let spaces: [(namespace: Namespace, entries: OrderedTree<KeyOrder>)]
     let leases: LeaseTable
     let tombstones: OrderedTree<TombstoneOrder>
+    let repeatedWrites: [EntryKey: UInt64]
 
     /// Makes a group that has only the store's numbers the whole content.
     func fill(_ group: inout KeptGroup) {
@@ -41,6 +42,7 @@ struct StoreContent: Sendable {
             }
         }
         group.tombstones = tombstones.elements
+        group.repeatedWrites = repeatedWrites
         group.leases = leases.keptShared()
     }
 }

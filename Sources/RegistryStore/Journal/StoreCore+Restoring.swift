@@ -25,6 +25,9 @@ extension StoreCore {
         }
         leases.endRestoring()
         settleIDs(&batch)
+        for (key, time) in content.repeatedWrites where self.entry(key.namespace, key: key.key) != nil {
+            repeatedWrites.observe(key, at: time)
+        }
         // Of leases that others count none is kept without keys, but a damaged file may have lost those.
         for lease in content.leases where lease.home != nil {
             guard let slot = leases.slot(of: lease.id), leases.owner(slot).isEmpty, !leases.isHome(slot) else {
@@ -99,7 +102,7 @@ extension StoreCore {
             // Whose it is, its keys say as well.
             if leases.isShared(slot), leases.owner(slot).isEmpty { leases.give(slot, to: entry.namespace) }
             _ = leases.takesHome(slot, of: version)
-            if isRenamed, leases.isHome(slot) { version = clock.next(.write, over: version.hlc, unix: now.unix) }
+            if isRenamed, leases.isHome(slot) { version = clock.next(.write, over: version.hlc, now: now) }
         }
         if let reason = kept.skipReason {
             batch.skipped[batch.skipped.count] = SkippedValue(

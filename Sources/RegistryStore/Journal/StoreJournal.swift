@@ -21,9 +21,9 @@ struct StoreJournal {
         self.countMax = countMax
     }
 
-    mutating func note(_ batch: ChangeBatch, leases: LeaseTable) {
+    mutating func note(_ changes: [Change], leases: LeaseTable) {
         var isChanged = false
-        for change in batch.changes where change.contentChanged && !change.isReshown {
+        for change in changes where change.hasNewVersion {
             isChanged = true
             if notes.count >= countMax { overflow() }
             guard !hasOverflowed else { continue }

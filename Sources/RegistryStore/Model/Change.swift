@@ -6,7 +6,7 @@ package struct Change: Sendable {
     package let previous: Entry?
     /// The entry after; nil when the key is gone.
     package let current: Entry?
-    /// False when only local numbers moved (an equal put): the DNS and replication have nothing to do.
+    /// False for an equal put, which changes only revisions and, in a cluster, possibly the version.
     package let contentChanged: Bool
     /// Version of a removal (the tombstone's); equals `current.version` for writes.
     package let version: Version
@@ -34,6 +34,9 @@ package struct Change: Sendable {
 
     /// The entry is as it was, and the HTTP dialects show it under another id, because of another change of the batch.
     package var isReshown: Bool { contentChanged && current != nil && previous?.version == current?.version }
+
+    /// Whether the change is a new operation, which has to be persisted and replicated.
+    package var hasNewVersion: Bool { current == nil || previous?.version != current?.version }
 
     package var namespace: Namespace { (current ?? previous)?.namespace ?? .default }
     package var key: [UInt8] { (current ?? previous)?.key ?? [] }

@@ -157,7 +157,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     /// The lease that ends this entry, nil for entries that stay.
     package var lease: LeaseID? { leaseNumber == 0 ? nil : LeaseID(leaseNumber) }
 
-    /// Replicated version; equal puts keep it. Its kind is always a write.
+    /// Replicated version. Its kind is always a write.
     package var version: Version { Version(hlc: hlc, kind: .write, origin: origin, sequence: sequence) }
 
     /// The bytes as an etcd door put them; nil for registrations of the dialects.

@@ -44,6 +44,10 @@ package enum Intent: Sendable {
         namespace: Namespace, key: [UInt8], value: PutValue?, lease: LeaseRequest, preconditions: [Precondition] = [])
     /// Restarts the lease of one entry. Publishes nothing.
     case renew(namespace: Namespace, key: [UInt8])
+    /// Counts as a write of the entry's current value, without a revision or a watch event. In a cluster the entry then
+    /// beats earlier operations that are still on their way. Does nothing if the key is missing.
+    case reassert(namespace: Namespace, key: [UInt8])
+    /// Deletes a key. In a cluster, an unconditional delete leaves a tombstone even if the key is missing.
     case delete(namespace: Namespace, key: [UInt8], preconditions: [Precondition] = [])
     /// Deletes every key in `lower ..< upper` (`upper` nil: to the end).
     case deleteRange(namespace: Namespace, lower: [UInt8], upper: [UInt8]?)

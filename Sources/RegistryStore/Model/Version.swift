@@ -7,7 +7,7 @@ package enum OperationKind: UInt8, Comparable, Sendable {
     package static func < (a: OperationKind, b: OperationKind) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// The replicated version of an entry: a total order, compared from left to right. It changes only with content.
+/// The replicated version of an entry: a total order, compared from left to right.
 ///
 /// `hlc` is a hybrid logical clock: 48 bits of Unix milliseconds, 16 bits of counter. `origin` is random per process
 /// start; `sequence` counts the origin's operations from 1 without holes.

@@ -16,7 +16,7 @@ extension StoreCore {
                 core.rewrite(current, over: current.version.hlc, &batch)
             } else if let tombstone = core.tombstones.find(operation.namespace, operation.key) {
                 guard operation.version < tombstone.version, heard.contains(tombstone.version.dot) else { return }
-                let version = core.clock.next(.delete, over: tombstone.version.hlc, unix: now.unix)
+                let version = core.clock.next(.delete, over: tombstone.version.hlc, now: now)
                 core.tombstones.insert(
                     tombstone.namespace, tombstone.key, version, at: now.monotonic, wasLeased: tombstone.wasLeased)
             }

@@ -7,6 +7,26 @@ extension StoreCore {
     ) -> (outcome: Outcome, resume: Dot?, reasserted: Int) {
         var batch = beginBatch()
         batch.hasTombstones = true
+        let (stale, resume) = staleEntries(from: start, context: context, live: live, steps: steps)
+        var reasserted = 0
+        for entry in stale {
+            if isKeptUp(entry, now: now) {
+                rewrite(entry, over: entry.version.hlc, &batch)
+                reasserted += 1
+            } else {
+                var version = entry.version
+                version.kind = .delete
+                remove(entry, version: version, in: space(entry.namespace), &batch)
+                dropEmpty(entry.namespace)
+            }
+        }
+        return (commit(batch, now: now), resume, reasserted)
+    }
+
+    /// The entries that `context` covers and `live` does not list, among at most `steps` entries from `start` on.
+    func staleEntries(
+        from start: Dot, context: CausalContext, live: DotSet, steps: Int
+    ) -> (entries: [Entry], resume: Dot?) {
         var stale: [Entry] = []
         var left = steps
         var resume: Dot?
@@ -23,19 +43,7 @@ extension StoreCore {
             return true
         }
         self.steps.add(steps - left)
-        var reasserted = 0
-        for entry in stale {
-            if isKeptUp(entry, now: now) {
-                rewrite(entry, over: entry.version.hlc, &batch)
-                reasserted += 1
-            } else {
-                var version = entry.version
-                version.kind = .delete
-                remove(entry, version: version, in: space(entry.namespace), &batch)
-                dropEmpty(entry.namespace)
-            }
-        }
-        return (commit(batch, now: now), resume, reasserted)
+        return (stale, resume)
     }
 
     /// Whether this node counts the lease of an entry and it has not run out.
@@ -96,53 +104,12 @@ extension StoreCore {
         }
     }
 
-    // MARK: After being alone for too long
+    // MARK: Leases
 
     /// Whether the lease of an entry runs here because its owner wrote or renewed it, not because this process gave it
     /// time after a start or a pause. What only seems to run must not come back once others have ended it.
     func isKeptUp(_ entry: Entry, now: Moment) -> Bool {
         runsHere(entry, now: now)
             && leases.deadlines.deadline(entry.deadlineSlot) &- leases.length(entry.deadlineSlot) > gaveTimeAt
-    }
-
-    /// Whether no session has been completed for so long that others may have forgotten removals that this node never
-    /// heard of.
-    func wasAloneTooLong(now: Moment) -> Bool {
-        guard let lastSync else { return false }
-        return now.monotonic &- lastSync > limits.tombstoneMilliseconds
-    }
-
-    /// Begins anew under a new origin: what has a lease that is not counted here goes, and once the time of their
-    /// tombstones is over too, so do entries without lease. Those whose lease is kept up here are written anew; one
-    /// that only got time after a pause or a start may have been removed elsewhere meanwhile. Tombstones stay. What
-    /// stays is all that this node knows of afterwards, so that others ask for what it wrote and removed alone.
-    mutating func startFresh(origin: UInt64, now: Moment) -> Outcome {
-        let dropsPermanent = lastSync.map { now.monotonic &- $0 > limits.permanentTombstoneMilliseconds } ?? true
-        context.forgetAll()
-        idleOrigins = [:]
-        tombstones.forgetFloors()
-        clock.restart(origin: origin)
-        lastSync = now.monotonic
-        var batch = beginBatch()
-        batch.hasTombstones = true
-        for change in snapshot().changes {
-            guard let entry = change.current else { continue }
-            if isKeptUp(entry, now: now) {
-                rewrite(entry, over: entry.version.hlc, &batch)
-            } else if entry.lease != nil || dropsPermanent {
-                var version = entry.version
-                version.kind = .delete
-                remove(entry, version: version, in: space(entry.namespace), &batch)
-                dropEmpty(entry.namespace)
-            }
-        }
-        var dots: [Dot] = []
-        for change in snapshot().changes { if let entry = change.current { dots.append(entry.version.dot) } }
-        dots += tombstones.all().map(\.version.dot)
-        // From the lowest on, each is put behind the last: holes are not looked for.
-        for dot in dots.sorted() where dot.origin != origin {
-            context.insert(origin: dot.origin, sequence: dot.sequence)
-        }
-        return commit(batch, now: now)
     }
 }

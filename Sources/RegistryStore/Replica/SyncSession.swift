@@ -12,8 +12,8 @@ package struct SyncSession: Sendable {
     private var lastNumber: Int?
     /// What the receiver knew when the session began: what it asks the sender with.
     package let context: CausalContext
-    /// The receiver's origin then: one that has begun anew since does not have what it had.
-    let origin: UInt64
+    /// Whether the receiver was rejoining when the session began (`Registry.setRejoining`).
+    var isRejoining = false
     /// Whether a repair was asked for. Its pages come in order, or not at all.
     package let isRepair: Bool
     private let limits: RegistryLimits
@@ -31,9 +31,8 @@ package struct SyncSession: Sendable {
     /// What has come for a blank store, until it is filled.
     var filling: StoreFilling?
 
-    init(context: CausalContext, origin: UInt64, isRepair: Bool = false, limits: RegistryLimits) {
+    init(context: CausalContext, isRepair: Bool = false, limits: RegistryLimits) {
         self.context = context
-        self.origin = origin
         self.isRepair = isRepair
         self.limits = limits
     }
@@ -114,7 +113,7 @@ package struct SyncProgress: Sendable {
         case open
         /// All pages are there and the sender's context has been joined.
         case complete
-        /// Over, and nothing joined: the sender forgot a removal on the way, or this node has begun anew.
+        /// Ended without joining the context: the sender forgot a tombstone meanwhile, or the discard handler refused.
         case void
         /// Over, and nothing joined: this node could not take over so many operations, which would be lost if it said
         /// that it had.

@@ -8,6 +8,7 @@ extension Replicator {
 
     /// Queues what happened here since the last look: writes of any door, and ends of leases.
     mutating func collectOwn() {
+        collectSilentOperations()
         let revision = registry.revision
         guard revision != seenRevision else { return }
         noteChange()
@@ -30,12 +31,23 @@ extension Replicator {
             // The revision also moves where nothing happens.
             seenRevision = batches.last?.revision ?? revision
             for batch in batches {
-                for change in batch.changes
-                where change.contentChanged && !change.isReshown && change.version.origin == origin {
+                for change in batch.changes where change.hasNewVersion && change.version.origin == origin {
                     queue(change.namespace, change.key, change.version)
                 }
                 seen += batch.changes.count
             }
+        }
+    }
+
+    private mutating func collectSilentOperations() {
+        let silent = registry.takeSilentOperations()
+        guard !silent.operations.isEmpty else { return }
+        noteChange()
+        guard !peers.isEmpty else { return }
+        for (key, version) in silent.operations { queue(key.namespace, key.key, version) }
+        if silent.hasOverflowed {
+            counters.announcementsBeyondLimit += 1
+            needsDigests = true
         }
     }
 

@@ -7,6 +7,8 @@ struct PullState: Sendable {
         case repair
         /// Before the node is ready.
         case bootstrap
+        /// After a long isolation, to find out what the peer has deleted meanwhile.
+        case rejoin
         /// After a standstill.
         case doubt
         /// Before it becomes the home of leases whose home says that it does not count them.
@@ -25,6 +27,8 @@ struct PullState: Sendable {
     var notBefore: [String: Int64] = [:]
     /// Leases to be adopted after a pull, by the peer, the oldest first.
     var adoptions: [(peer: String, leases: [LeaseID])] = []
+    /// The peers compared with since a long isolation ended; nil when the node is not rejoining.
+    var rejoinedPeers: [String]?
 
     var waitingLeases: Int { adoptions.reduce(0) { $0 + $1.leases.count } }
 }
@@ -39,20 +43,13 @@ extension Replicator {
         pulls.lastID += 1
         pulls.running.append(PullState.Pull(id: pulls.lastID, peer: peer, purpose: purpose))
         counters.pulls += 1
-        let isRepair = if case .repair = purpose { true } else { false }
+        let isRepair =
+            switch purpose {
+            case .repair, .rejoin: true
+            case .lack, .bootstrap, .doubt, .adoption: false
+            }
         effects.append(.pull(id: pulls.lastID, from: peer, isRepair: isRepair))
         return true
-    }
-
-    /// Others have forgotten removals that this node never heard of. Before anything is said to others or taken from
-    /// them: what was removed there must not come back by way of this node.
-    mutating func beginFreshIfAloneTooLong() {
-        guard registry.wasAloneTooLong else { return }
-        counters.freshStarts += 1
-        registry.startFresh(origin: UInt64.random(in: 1 ... .max, using: &dice))
-        // What was dropped is asked for again at once.
-        noteChange()
-        needsDigests = true
     }
 
     mutating func pulled(_ id: UInt64, _ outcome: PullOutcome) {
@@ -72,6 +69,9 @@ extension Replicator {
         }
         switch pull.purpose {
         case .lack, .repair: break
+        case .rejoin:
+            if outcome == .complete { pulls.rejoinedPeers?.append(pull.peer) }
+            continueRejoining()
         case .doubt: if outcome == .complete { standstill.doubtedSince = nil }
         case .bootstrap: bootstrap.ended(with: pull.peer, outcome)
         // A lease that this pull has ended is not there any more; the others need a home.
@@ -95,6 +95,7 @@ extension Replicator {
 
     mutating func tickPulls() {
         pulls.notBefore = pulls.notBefore.filter { $0.value > now.monotonic }
+        continueRejoining()
         beginAdoptions()
     }
 

@@ -86,7 +86,7 @@ extension Replicator {
         let theirs = ReplicaDigest(summary: digest.summary, origins: rows)
         switch registry.compare(with: theirs) {
         case .lacking: note(lacking: theirs, of: peer)
-        case .diverged where !digest.isPart: noteDiverged(peer)
+        case .diverged where !digest.isPart && !isRejoining: noteDiverged(peer)
         case .covered, .diverged: break
         }
         if lacks(theirs, isPart: digest.isPart) { sendLong(to: peer) }

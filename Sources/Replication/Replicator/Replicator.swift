@@ -16,6 +16,8 @@ package struct Replicator: Sendable {
     package internal(set) var keeper: LeaseKeeper
     /// What the clocks of the others say of this node's.
     package internal(set) var clockVerdict = ClockWatch.Verdict.fine
+    /// The latest return from a long isolation, if there was one.
+    package internal(set) var lastRejoin: Rejoin?
 
     // One step's time, randomness and effects.
     var now = Moment(monotonic: 0, unix: 0)
@@ -63,6 +65,9 @@ package struct Replicator: Sendable {
     }
 
     package var queued: (count: Int, bytes: Int) { (queue.count, queue.bytes) }
+
+    /// Whether the node is still comparing its entries with its peers' after a long isolation.
+    var isRejoining: Bool { pulls.rejoinedPeers != nil }
 
     /// When this node last had the same as each peer, in monotonic milliseconds.
     package var agreements: [String: Int64] { repair.agreedAt }
@@ -125,7 +130,7 @@ package struct Replicator: Sendable {
         let others = names.filter { !sameName($0, settings.node) }
         peers = others.sorted(by: precedes)
         repair.forget(but: peers)
-        if wasAlone, !peers.isEmpty { beginFreshIfAloneTooLong() }
+        if wasAlone, !peers.isEmpty { rejoinIfIsolated() }
         if hasLeft, wasAlone, !peers.isEmpty { returnToOthers() }
         if peers.isEmpty { queue.removeAll() }
         feed(.members(peers + [settings.node]))
@@ -167,7 +172,7 @@ package struct Replicator: Sendable {
             if case .unknownVersion = error { counters.unknownVersions += 1 } else { counters.badFrames += 1 }
             return
         }
-        if !peers.isEmpty { beginFreshIfAloneTooLong() }
+        if !peers.isEmpty { rejoinIfIsolated() }
         switch frame.body {
         // The node is about to be filled at once. What is told meanwhile comes with that, or digests find it.
         case .delta where isTakingOver && registry.isBlank: return

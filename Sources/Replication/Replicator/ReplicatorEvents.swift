@@ -75,6 +75,7 @@ package struct ReplicatorCounters: Hashable, Sendable {
     package var strangers = 0
     package var adoptionsFailed = 0
     package var adoptionsBeyondLimit = 0
+    /// Returns to the cluster after a long isolation (`Rejoin`).
     package var freshStarts = 0
     /// Times that the process had stood still.
     package var standstills = 0

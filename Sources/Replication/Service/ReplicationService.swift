@@ -31,6 +31,7 @@ package final class ReplicationService: GossipApplication {
         /// Whether the node has left the cluster: then it has no peers, whatever it still knows of members.
         var isAway = false
         var saidFenced = false
+        var loggedRejoin: Rejoin?
     }
 
     struct PullRequest: Sendable {
@@ -159,6 +160,29 @@ package final class ReplicationService: GossipApplication {
         }
         if !messages.isEmpty { node.post(messages) }
         tellOfClock()
+        logRejoin()
+    }
+
+    private func logRejoin() {
+        let rejoin: Rejoin? = state.withLock { state in
+            guard state.replicator.lastRejoin != state.loggedRejoin else { return nil }
+            state.loggedRejoin = state.replicator.lastRejoin
+            return state.loggedRejoin
+        }
+        guard let rejoin else { return }
+        let metadata: Logger.Metadata = [
+            "hours": "\(rejoin.isolationMilliseconds / 3_600_000)", "entries": "\(rejoin.entries)",
+        ]
+        if rejoin.mayReviveEntries {
+            logger.warning(
+                """
+                this node has not synced for longer than deletes are remembered: it keeps every entry that no peer is \
+                known to have deleted, so check for deleted entries that have come back
+                """, metadata: metadata)
+        } else {
+            logger.notice(
+                "this node has not synced for a long time: comparing its entries with peers", metadata: metadata)
+        }
     }
 
     private func tellOfClock() {
@@ -196,12 +220,14 @@ package final class ReplicationService: GossipApplication {
         guard let address = state.withLock({ $0.addresses[request.peer] }) else {
             return .failed(reason: "it is gone")
         }
+        let isRejoining = state.withLock { $0.replicator.isRejoining }
         do throws(SyncFailure) {
             let report = try await sync.pull(from: address, isRepair: request.isRepair)
-            tell(report, of: request)
+            tell(report, of: request, isRejoining: isRejoining)
             switch report.state {
             case .complete: return .complete
-            case .void, .open: return .failed(reason: "a removal was forgotten meanwhile")
+            case .void, .open:
+                return .failed(reason: "a tombstone expired meanwhile, or entries could not be discarded")
             case .refused(let count): return .failed(reason: "\(count) of its operations find no room here")
             }
         } catch {
@@ -213,12 +239,14 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
-    private func tell(_ report: SyncReport, of request: PullRequest) {
+    private func tell(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
         guard report.wasReset else { return }
         let metadata: Logger.Metadata = [
             "member": "\(request.peer)", "operations": "\(report.operations)", "dropped": "\(report.dropped)",
         ]
-        if request.isRepair {
+        if request.isRepair, isRejoining {
+            logger.info("compared all entries with a peer after a long time without a sync", metadata: metadata)
+        } else if request.isRepair {
             logger.error(
                 "a peer knew of the same operations and showed other entries: its content was taken over",
                 metadata: metadata)
@@ -262,7 +290,7 @@ package final class ReplicationService: GossipApplication {
                 preserves: replicator.keeper.preserves, preservation: replicator.keeper.preservation,
                 preservedLeases: registry.deadlines.preservedCount,
                 clock: replicator.clockVerdict, queued: replicator.queued, messagesDropped: inbox.dropped,
-                sync: sync.counters)
+                sync: sync.counters, lastRejoin: replicator.lastRejoin)
         }
     }
 }
@@ -288,4 +316,5 @@ package struct ReplicationStatus: Sendable {
     /// Messages that came faster than they could be looked at.
     package let messagesDropped: Int
     package let sync: SyncCounters
+    package var lastRejoin: Rejoin?
 }

@@ -63,6 +63,7 @@ struct Composition: Sendable {
         let registry = makeRegistry()
         let report = RegistryReport(registry, settings, logger: logs.logger("store"))
         let data = try makeData(registry)
+        let discards = DiscardRecorder(registry, directory: data?.keeper.directory, logger: logs.logger("replication"))
         let questions = try QueryLogWriter(settings, logs: logs)
         let dnstap = try DnstapPart(settings.dnstap, node: settings.node, logger: logs.logger("dnstap"))
         let forwarding = ForwardingPart(settings, taps: dnstap.map { [$0.tap] } ?? [], log: logs.logger("forward"))
@@ -103,6 +104,7 @@ struct Composition: Sendable {
         // Behind all doors: the other nodes hear that this one goes when it answers nobody any more.
         parts.add(gossip ?? LoneNode())
         parts.add(gossip?.replicationDoor)
+        parts.add(gossip == nil ? nil : discards)
         parts.add(
             ExpiryLoop(registry: gossip == nil ? registry : nil, directories: etcd.tenants, writer: store?.store))
         parts.add(consul)

@@ -73,8 +73,16 @@ extension ReplicationStatus {
         if counters.divergences > counters.repairs {
             add("a peer knew of the same operations and showed other entries")
         }
+        if let rejoin = lastRejoin, rejoin.mayReviveEntries, now - rejoin.at < Self.dayMilliseconds {
+            add(
+                "this node had not synced for \(rejoin.isolationMilliseconds / Self.dayMilliseconds) days and kept "
+                    + "every entry that no peer is known to have deleted; check for deleted entries that have come back"
+            )
+        }
         return list
     }
+
+    private static let dayMilliseconds: Int64 = 86_400_000
 
     /// - Parameter offset: the others' clocks minus this node's, in milliseconds.
     private static func text(_ offset: Int64) -> String {

@@ -74,7 +74,7 @@ enum ReplicationMetrics {
                 "repairs", "Times that all registrations were taken over from another node to mend a difference.",
                 counters.repairs),
             counter(
-                "fresh_starts", "Times that this node began anew with the others' registrations, after too long alone.",
+                "fresh_starts", "Times that this node rejoined its cluster after more than a day without a sync.",
                 counters.freshStarts),
             counter(
                 "standstills", "Times that this process had stood still, so that leases were given more time.",

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// What time does to a node of a cluster: origins end, and who was alone for too long begins anew.
+/// What time does to a cluster node: origins are forgotten, and a long isolation is noticed.
 struct ClusterLifeTests {
     private static let hour: Int64 = 3_600_000
 
@@ -69,70 +69,18 @@ struct ClusterLifeTests {
         #expect(pair.b.registry.context().completeHead(origin: 0xa1) == 1)
     }
 
-    @Test("a node that was alone too long drops what may have been removed and keeps what is renewed there")
-    func startFresh() throws {
+    @Test("a long isolation is reported once and removes nothing")
+    func isolation() throws {
         let pair = try SyncPair()
         try pair.a.register("s", "foreign", lease: .own(milliseconds: 1000))
         try pair.a.put(pair.a.key("permanent"), "v")
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        try pair.b.register("s", "own", lease: .own(milliseconds: 26 * Self.hour))
-        #expect(!pair.b.registry.wasAloneTooLong)
         pair.clock.advance(milliseconds: 24 * Self.hour)
-        #expect(!pair.b.registry.wasAloneTooLong)
+        #expect(pair.b.registry.takeIsolation() == nil)
         pair.clock.advance(milliseconds: 1)
-        #expect(pair.b.registry.wasAloneTooLong)
-        let before = try #require(pair.b.entry(id: "own")?.version)
-        pair.b.registry.startFresh(origin: 0xb3)
-        #expect(!pair.b.registry.wasAloneTooLong)
-        #expect(pair.b.registry.origin == 0xb3)
-        #expect(pair.b.entry(id: "foreign") == nil)
-        #expect(pair.b.entry(pair.b.key("permanent")) != nil, "its removal would still be remembered by others")
-        let after = try #require(pair.b.entry(id: "own")?.version)
-        #expect(after > before)
-        #expect(after.origin == 0xb3)
-        #expect(pair.b.inconsistency == nil)
-        // What the others still have comes again.
-        try pair.a.registry.renew(namespace: .default, id: "foreign")
-        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        #expect(pair.b.entry(id: "foreign") != nil)
-        try SyncPair.sync(pair.b.registry, to: pair.a.registry)
-        #expect(pair.a.registry.summary() == pair.b.registry.summary())
-        pair.clock.advance(milliseconds: 31 * 24 * Self.hour)
-        pair.b.registry.startFresh(origin: 0xb4)
-        #expect(pair.b.keys().isEmpty)
-    }
-
-    @Test("what only got time after a pause is not kept over a fresh start", arguments: [false, true])
-    func startFreshAfterPause(isRenewed: Bool) throws {
-        let pair = try SyncPair()
-        try pair.b.register("s", "own", lease: .own(milliseconds: 26 * Self.hour))
-        try SyncPair.sync(pair.b.registry, to: pair.a.registry)
-        let pause = 25 * Self.hour
-        pair.clock.advance(milliseconds: pause)
-        #expect(pair.b.registry.extendLeases(afterPause: pause))
-        pair.clock.advance(milliseconds: 100)
-        if isRenewed { try pair.b.registry.renew(namespace: .default, id: "own") }
-        pair.b.registry.startFresh(origin: 0xb3)
-        #expect((pair.b.entry(id: "own") != nil) == isRenewed)
-        #expect(pair.b.inconsistency == nil)
-    }
-
-    @Test("others hear what a node wrote and removed alone before it began anew")
-    func startFreshTells() throws {
-        let pair = try SyncPair()
-        try pair.a.put(pair.a.key("gone"), "1")
-        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        try SyncPair.sync(pair.b.registry, to: pair.a.registry)
-        pair.clock.advance(milliseconds: 25 * Self.hour)
-        try pair.b.delete(pair.b.key("gone"))
-        try pair.b.put(pair.b.key("new"), "1")
-        pair.b.registry.startFresh(origin: 0xb3)
-        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        #expect(pair.b.keys() == [text(pair.b.key("new"))])
-        #expect(pair.a.registry.compare(with: pair.b.registry.digest()) == .lacking)
-        try SyncPair.sync(pair.b.registry, to: pair.a.registry)
-        #expect(pair.a.keys() == pair.b.keys())
-        #expect(pair.a.registry.agrees(with: pair.b.registry.summary()))
+        #expect(pair.b.registry.takeIsolation() == 24 * Self.hour + 1)
+        #expect(pair.b.registry.takeIsolation() == nil)
+        #expect(pair.b.keys().count == 2)
     }
 
     @Test("a node that agrees with a peer is not alone")
@@ -142,10 +90,10 @@ struct ClusterLifeTests {
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         pair.clock.advance(milliseconds: 25 * Self.hour)
         #expect(pair.b.registry.agrees(with: pair.a.registry.summary()))
-        #expect(!pair.b.registry.wasAloneTooLong)
+        #expect(pair.b.registry.takeIsolation() == nil)
         pair.clock.advance(milliseconds: 25 * Self.hour)
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .covered)
-        #expect(!pair.b.registry.wasAloneTooLong)
+        #expect(pair.b.registry.takeIsolation() == nil)
     }
 
     @Test("digests say who lacks what, and when two nodes that should agree do not")

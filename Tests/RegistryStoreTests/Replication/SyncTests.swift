@@ -288,21 +288,6 @@ struct SyncTests {
         #expect(pair.b.registry.context().origins.isEmpty)
     }
 
-    @Test("a session that began before the receiver began anew is void")
-    func beganAnew() throws {
-        let pair = try SyncPair()
-        try pair.a.register("s", "i", lease: .own(milliseconds: 1000))
-        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        var session = pair.b.registry.beginSession()
-        let pages = SyncPair.pages(pair.a.registry, to: pair.b.registry)
-        pair.b.registry.startFresh(origin: 0xb3)
-        #expect(pair.b.entry(id: "i") == nil)
-        #expect(try pair.b.registry.receive(pages[0], in: &session).state == .void)
-        #expect(!pair.b.registry.context().contains(origin: 0xa1, sequence: 1))
-        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        #expect(pair.b.entry(id: "i") != nil)
-    }
-
     @Test("a reset session is void when its sender was reset itself meanwhile")
     func resetWithinReset() throws {
         var limits = RegistryLimits()

@@ -121,6 +121,8 @@ final class ClusterObserver: RegistryObserver {
 
     func registryDidChange(_ batch: ChangeBatch) { batches.withLock { $0.append(batch) } }
 
+    func registryDidRestamp(_ changes: [Change]) { registryDidChange(ChangeBatch(revision: 0, changes: changes)) }
+
     func take() -> [ChangeBatch] {
         batches.withLock { batches in
             guard !batches.isEmpty else { return [] }

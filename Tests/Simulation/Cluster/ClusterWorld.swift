@@ -351,7 +351,7 @@ package final class ClusterWorld {
             books.beginFresh(node.number)
         }
         for batch in batches {
-            for change in batch.changes where change.contentChanged {
+            for change in batch.changes where change.contentChanged || change.hasNewVersion {
                 // What is dropped then has not been removed: it may come again.
                 if hasBegunAnew, change.current == nil { continue }
                 tell("n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)")

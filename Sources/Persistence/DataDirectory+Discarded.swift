@@ -1,0 +1,44 @@
+package import RegistryStore
+
+/// Copies of entries that replication discards.
+extension DataDirectory {
+    /// Saves entries as a new data directory `discarded/<time>` inside this one, which a standalone server can open.
+    /// The copy is on disk when the call returns.
+    ///
+    /// - Returns: the path of the new directory.
+    package func saveDiscarded(_ entries: [KeptEntry]) throws(DataDirectoryError) -> String {
+        let parent = path + "/discarded"
+        let partial = parent + "/partial"
+        let remedy = "make room on the disk, and let this user write in \(path)"
+        func failure(_ step: String) -> DataDirectoryError {
+            DataDirectoryError(path: parent, reason: "cannot \(step): \(OpenFile.reason)", remedy: remedy)
+        }
+        guard FileNames.makeFolder(partial) else { throw failure("create the directory") }
+        var content = KeptContent()
+        content.entries = entries.enumerated().map { number, entry in
+            // Each leased entry gets a lease of its own, owned by the server that opens the copy.
+            let lease = entry.ownLease.map {
+                KeptLease(
+                    id: LeaseID(Int64(number + 1)), milliseconds: $0.milliseconds, isShared: false,
+                    isSuspended: $0.isSuspended, home: nil)
+            }
+            return KeptEntry(
+                namespace: entry.namespace, key: entry.key, value: entry.value, version: entry.version,
+                registeredAt: entry.registeredAt, lease: lease?.id, ownLease: lease)
+        }
+        let file = partial + "/registry.db"
+        // Left over from an attempt that failed.
+        for suffix in ["", "-journal"] { FileNames.remove(file + suffix) }
+        do throws(SQLiteError) {
+            try RegistryFile.create(path: file, content: content, facts: KeptFacts())
+        } catch {
+            throw DataDirectoryError(path: file, reason: "cannot be written: \(error)", remedy: remedy)
+        }
+        let copy = freeName(parent + "/" + Self.timeText())
+        guard FileNames.move(partial, to: copy) else { throw failure("rename the copy") }
+        for directory in [copy, parent, path] where OpenFile(directory, creating: false)?.sync() != true {
+            throw failure("sync the directory")
+        }
+        return copy
+    }
+}

@@ -1,0 +1,70 @@
+import HTTPAdmin
+import HTTPServer
+import Logging
+import Persistence
+import RegistryStore
+import Synchronization
+
+/// Saves and logs the entries that replication discards because a peer deleted them long ago.
+final class DiscardRecorder: ServerPart {
+    private struct State {
+        var discarded = 0
+        /// Why the latest copy could not be saved; nil if it was.
+        var failure: DataDirectoryError?
+    }
+
+    /// Nil without `--data-dir`.
+    private let directory: DataDirectory?
+    private let logger: Logger
+    private let state = Mutex(State())
+    /// Held while a copy is written, so that status requests do not wait for the disk.
+    private let saving = Mutex(())
+
+    init(_ registry: Registry, directory: DataDirectory?, logger: Logger) {
+        self.directory = directory
+        self.logger = logger
+        registry.setDiscardHandler { [weak self] entries in self?.record(entries) ?? false }
+    }
+
+    /// Returns false if the entries must be kept because no copy could be saved.
+    private func record(_ entries: [KeptEntry]) -> Bool {
+        let copy: String?
+        do throws(DataDirectoryError) {
+            copy = try saving.withLock { (_) throws(DataDirectoryError) in try directory?.saveDiscarded(entries) }
+        } catch {
+            let isNew = state.withLock { state in
+                defer { state.failure = error }
+                return state.failure == nil
+            }
+            if isNew {
+                logger.error(
+                    "keeping entries that a peer has deleted, because a copy of them cannot be saved",
+                    metadata: ["entries": "\(entries.count)", "reason": "\(error)"])
+            }
+            return false
+        }
+        state.withLock { state in
+            state.discarded += entries.count
+            state.failure = nil
+        }
+        logger.warning(
+            "discarding entries that a peer deleted while this node was out of sync",
+            metadata: ["entries": "\(entries.count)", "copy": "\(copy ?? "none (no --data-dir)")"])
+        return true
+    }
+
+    var degradations: [OperationsDoor.Degradation] {
+        guard let failure = state.withLock({ $0.failure }) else { return [] }
+        let why = "entries that a peer has deleted are kept, because a copy of them cannot be saved: \(failure)"
+        return [.init(what: "replication", why: why)]
+    }
+
+    func metrics() -> [MetricFamily] {
+        [
+            MetricFamily(
+                "regdns_replication_discarded_total", .counter,
+                help: "Entries discarded because a peer deleted them while this node was out of sync.",
+                value: state.withLock { $0.discarded })
+        ]
+    }
+}
