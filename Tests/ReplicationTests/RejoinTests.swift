@@ -35,6 +35,17 @@ struct RejoinTests {
         #expect(!net[0].replicator.isRejoining)
     }
 
+    @Test("a granted lease ends when its last key is discarded, so that its client registers again")
+    func endsGrantedLease() throws {
+        let net = try ReplicatorNet(count: 2)
+        let lease = try net.registry(0).grantLease(id: nil, milliseconds: 30_000).id
+        try net.put("a", at: 0, lease: .shared(lease))
+        try isolate(net, days: 2) { net.registry(1).expire([lease], countedBy: ReplicatorNet.name(0)) }
+        #expect(net.shows("a", at: 0) && !net.shows("a", at: 1))
+        try net.run(milliseconds: 2_000)
+        #expect(!net.shows("a", at: 0) && net.registry(0).lease(lease) == nil)
+    }
+
     @Test("an old node discards what a peer has deleted, once a copy is saved", arguments: [0, 1], [31, 40])
     func discardsDeleted(old: Int, days: Int) throws {
         let net = try ReplicatorNet(count: 2)

@@ -126,13 +126,14 @@ extension StoreCore {
         }
         remove(entry, version: operation.version, in: index, &batch)
         bury(batch.changes.suffix(1), now: now)
-        // A granted lease that others have expired ends here with its last key: who keeps it up has to hear that
-        // nothing is left of it.
-        if operation.version.kind == .expiry, entry.lease != nil, leases.owner(entry.deadlineSlot).isEmpty,
-            leases.isShared(entry.deadlineSlot)
-        {
-            batch.ended.append(entry.deadlineSlot)
-        }
+        if operation.version.kind == .expiry { endGrantedLeaseIfEmpty(of: entry, &batch) }
+    }
+
+    /// Ends a granted lease whose last key was removed without the client's knowledge. The next keep-alive then fails,
+    /// and the client writes its keys again.
+    func endGrantedLeaseIfEmpty(of removed: Entry, _ batch: inout Batch) {
+        let slot = removed.deadlineSlot
+        if removed.lease != nil, leases.isShared(slot), leases.owner(slot).isEmpty { batch.ended.append(slot) }
     }
 
     private mutating func write(

@@ -17,6 +17,7 @@ extension StoreCore {
                 var version = entry.version
                 version.kind = .delete
                 remove(entry, version: version, in: space(entry.namespace), &batch)
+                endGrantedLeaseIfEmpty(of: entry, &batch)
                 dropEmpty(entry.namespace)
             }
         }

@@ -14,7 +14,7 @@ struct ClusterAPIServer {
     init(_ registry: Registry, on node: ClusterNode) {
         let clock = node.registryClock
         let counters = HTTPCounters()
-        let manners = Amalgam8Manners(clock: clock)
+        let dialect = Amalgam8Manners(clock: clock)
         let leases = LeasePolicy(minMilliseconds: 1_000, maxMilliseconds: 3_600_000)
         var routes = RouteTable<HTTPServer.Operation>()
         Amalgam8Door(
@@ -22,15 +22,15 @@ struct ClusterAPIServer {
             feed: EventFeed(registry: registry, counters: counters)
         ).addRoutes(to: &routes)
         DefinitionsDoor(registry: registry, writer: registry).addRoutes(to: &routes)
-        EurekaDoor(registry: registry, writer: registry, leases: leases, manners: manners, clock: clock)
+        EurekaDoor(registry: registry, writer: registry, leases: leases, manners: dialect, clock: clock)
             .addRoutes(to: &routes)
         ConsulDoor(
             registry: registry, writer: registry,
-            agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), manners: manners,
+            agent: ConsulAgent(node: node.name, address: "10.0.0.1", version: "1"), manners: dialect,
             looksAtTokens: false, decidesAlone: false
         ).addRoutes(to: &routes)
         router = Router(
-            routes: routes, manners: manners, authenticator: OpenAuthenticator(), counters: counters,
+            routes: routes, manners: dialect, authenticator: OpenAuthenticator(), counters: counters,
             warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             logger: Logger(label: node.name) { _ in SwiftLogNoOpLogHandler() })
 

@@ -54,8 +54,10 @@ struct ClusterBooks {
     private(set) var made: [Dot: Made] = [:]
     /// By key, in the order of their making.
     private(set) var byKey: [[Made]] = []
-    private var numbers: [StoreKey: Int] = [:]
-    private(set) var keys: [StoreKey] = []
+    private var numbers: [EntryKey: Int] = [:]
+    private(set) var keys: [EntryKey] = []
+    /// By origin.
+    private var processes: [UInt64: (node: Int, boot: Int)] = [:]
     /// Per node and key the greatest version that was there.
     private(set) var known: [[Version?]]
     /// Per node the writes that were there since it last began with nothing.
@@ -78,7 +80,7 @@ struct ClusterBooks {
     }
 
     mutating func number(of bytes: [UInt8], in namespace: Namespace = .default) -> Int {
-        let key = StoreKey(bytes, in: namespace)
+        let key = EntryKey(namespace, bytes)
         if let number = numbers[key] { return number }
         let number = keys.count
         numbers[key] = number
@@ -88,20 +90,15 @@ struct ClusterBooks {
         return number
     }
 
-    func name(_ key: Int) -> String { String(decoding: keys[key].bytes.suffix(12), as: UTF8.self) }
+    func name(_ key: Int) -> String { String(decoding: keys[key].key.suffix(12), as: UTF8.self) }
 
     /// A process came up with what it had kept, or with nothing.
-    mutating func begin(_ node: Int, _ registry: Registry, isEmpty: Bool) {
+    mutating func begin(_ node: Int, boot: Int, _ registry: Registry, isEmpty: Bool) {
+        processes[registry.origin] = (node, boot)
         if isEmpty { had[node] = [] }
         for key in keys.indices {
             known[node][key] = registry.operation(keys[key])?.version
         }
-    }
-
-    /// A process has forgotten what it knew of others.
-    mutating func beginFresh(_ node: Int) {
-        known[node] = Array(repeating: nil, count: keys.count)
-        had[node] = []
     }
 
     /// Records that the tombstones on a disk have expired. A key whose removal has not reached every node may return.
@@ -179,9 +176,13 @@ struct ClusterBooks {
         let made = Made(
             key: key, version: version, value: change.current?.putValue, ended: change.previous?.version, node: node,
             boot: boot, at: now)
-        self.made[version.dot] = made
-        byKey[key].append(made)
-        lastMade = now
+        record(made)
+    }
+
+    private mutating func record(_ operation: Made) {
+        made[operation.version.dot] = operation
+        byKey[operation.key].append(operation)
+        lastMade = operation.at
     }
 
     /// Notes that an operation is told again that had gone out of the world.
@@ -191,6 +192,10 @@ struct ClusterBooks {
     mutating func look(at node: Int, _ registry: Registry, now: Int64) throws(ClusterViolation) {
         for key in keys.indices {
             guard let version = registry.operation(keys[key])?.version else { continue }
+            // Observers do not see the tombstone of a key that the node did not have.
+            if version.kind == .delete, made[version.dot] == nil, let (maker, boot) = processes[version.origin] {
+                record(Made(key: key, version: version, value: nil, ended: nil, node: maker, boot: boot, at: now))
+            }
             if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now) {
                 throw violation(
                     .resurrection, now, "\(name(key)) is \(version.brief) at n\(node), where \(before.brief) was")
@@ -225,6 +230,12 @@ struct ClusterBooks {
     func violation(_ invariant: ClusterViolation.Invariant, _ now: Int64, _ text: String) -> ClusterViolation {
         ClusterViolation(invariant: invariant, at: now / 1_000, text: text)
     }
+}
+
+extension Registry {
+    func entry(_ key: EntryKey) -> Entry? { entry(namespace: key.namespace, key: key.key) }
+
+    func operation(_ key: EntryKey) -> RemoteOperation? { operation(namespace: key.namespace, key: key.key) }
 }
 
 extension Version {

@@ -19,7 +19,7 @@ package struct ClusterFigures: Sendable {
     package var resets = 0
     package var repairs = 0
     package var divergences = 0
-    package var freshStarts = 0
+    package var rejoins = 0
     package var operations = 0
     package var lateKeys = 0
     package var adopted = 0
@@ -64,6 +64,7 @@ package struct ClusterFigures: Sendable {
             packetSessions += replicator.counters.packetSessions
             packetSessionsFailed += replicator.counters.packetSessionsFailed
             divergences += replicator.counters.divergences
+            rejoins += replicator.counters.freshStarts
             repairs += replicator.counters.repairs
             adopted += replicator.keeper.counts.adopted
             endedAsSteward += replicator.keeper.counts.endedAsSteward
@@ -85,7 +86,7 @@ package struct ClusterFigures: Sendable {
         [
             \.runs, \.events, \.packets, \.packetBytes, \.flipped, \.unreadable, \.babbled, \.pulls, \.pullsFailed,
             \.pages, \.sessions, \.packetSessions, \.packetSessionsFailed, \.resets, \.repairs, \.divergences,
-            \.freshStarts, \.operations, \.lateKeys, \.adopted, \.endedAsSteward, \.stickChecks, \.lostRegistrations,
+            \.rejoins, \.operations, \.lateKeys, \.adopted, \.endedAsSteward, \.stickChecks, \.lostRegistrations,
             \.preservingRuns, \.preserved, \.keepingChecks, \.acknowledgedWrites, \.writeChecks,
         ]
     }
@@ -114,7 +115,7 @@ package struct ClusterFigures: Sendable {
             \(babbled) old or senseless messages
             sessions: \(packetSessions) by packets (\(packetSessionsFailed) given up), \(pulls) pulls \
             (\(pullsFailed) failed), \(pages) pages, \(sessions) whole, \(resets) resets, \(divergences) divergences, \
-            \(repairs) repairs, \(freshStarts) fresh starts
+            \(repairs) repairs, \(rejoins) rejoins
             leases: \(adopted) adopted, \(endedAsSteward) ended by stewards, \(lostRegistrations) registered again, \
             \(stickChecks) looks at clients that stay with a node
             APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked

@@ -66,8 +66,7 @@ final class ClusterProcess {
     var apis: ClusterAPIServer?
     /// Which process of the machine it is, from 1.
     let boot: Int
-    /// Of the registry, as far as it is known.
-    var origin: UInt64
+    let origin: UInt64
     var peers: [String] = []
     var wake: Milliseconds?
     /// When it was started and became ready, in microseconds.
@@ -75,8 +74,6 @@ final class ClusterProcess {
     var readyAt: Int64?
     /// What others had when they, asked by this node, first gave it, while it was not ready.
     private(set) var snapshots: [(node: String, boot: Int, context: CausalContext)] = []
-    /// When it last began anew, in microseconds.
-    var freshAt: Int64?
     var fencedAt: Int64?
     /// When an entry was last removed here by the expiry of a later write that this process never received.
     var supersededAt: [[UInt8]: Int64] = [:]
@@ -143,9 +140,10 @@ struct ClusterDisk {
         var tombstone: KeptTombstone?
     }
 
-    private var rows: [StoreKey: Row] = [:]
+    private var rows: [EntryKey: Row] = [:]
     private var leases: [LeaseID: KeptLease] = [:]
     private var origins: [UInt64: KeptOrigin] = [:]
+    private var repeatedWrites: [EntryKey: UInt64] = [:]
     private var clock: KeptClock?
     /// Written and perhaps not on the disk yet, by the time.
     private var waiting: [(at: Int64, group: KeptGroup)] = []
@@ -165,15 +163,16 @@ struct ClusterDisk {
     }
 
     private mutating func fill(_ group: KeptGroup) {
-        if group.isWhole { (rows, leases) = ([:], [:]) }
-        var notes: [StoreKey: EntryNote] = [:]
-        for note in group.notes { notes[StoreKey(note.entry.key, in: note.entry.namespace)] = note }
-        var tombstones: [StoreKey: Tombstone] = [:]
-        for tombstone in group.tombstones { tombstones[StoreKey(tombstone.key, in: tombstone.namespace)] = tombstone }
+        if group.isWhole { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
+        for (key, time) in group.repeatedWrites { repeatedWrites[key] = time == 0 ? nil : time }
+        var notes: [EntryKey: EntryNote] = [:]
+        for note in group.notes { notes[EntryKey(note.entry.namespace, note.entry.key)] = note }
+        var tombstones: [EntryKey: Tombstone] = [:]
+        for tombstone in group.tombstones { tombstones[EntryKey(tombstone.namespace, tombstone.key)] = tombstone }
         for (key, note) in notes { rows[key] = row(note, tombstones[key], group.now) }
         for (key, tombstone) in tombstones where notes[key] == nil { rows[key] = row(nil, tombstone, group.now) }
         for tombstone in group.forgotten {
-            let key = StoreKey(tombstone.key, in: tombstone.namespace)
+            let key = EntryKey(tombstone.namespace, tombstone.key)
             if rows[key]?.tombstone?.version == tombstone.version { rows[key] = nil }
         }
         for lease in group.leases { leases[lease.id] = lease }
@@ -201,10 +200,14 @@ struct ClusterDisk {
         sync(before: losesPower ? now - Self.syncPause : .max)
         waiting = []
         var content = KeptContent()
-        let sorted = rows.sorted { $0.key < $1.key }
+        let sorted = rows.sorted { a, b in
+            a.key.namespace == b.key.namespace
+                ? a.key.key.lexicographicallyPrecedes(b.key.key) : a.key.namespace < b.key.namespace
+        }
         content.entries = sorted.compactMap(\.value.entry)
         content.tombstones = sorted.compactMap(\.value.tombstone)
         content.leases = leases.values.sorted { $0.id < $1.id }
+        content.repeatedWrites = repeatedWrites
         content.origins = origins
         content.clock = clock
         return content

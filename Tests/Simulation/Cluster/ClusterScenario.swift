@@ -228,7 +228,7 @@ package struct ClusterScenario: Hashable, Sendable {
     }
 
     private mutating func drawTrouble(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
-        // Mostly within the time of removals: beyond it a node begins anew.
+        // Mostly within the time of removals: beyond it a node has to rejoin.
         let longest = hasShortRetention && !random.oneIn(4) ? tombstones * 500 : 30_000
         let length = Int64(100 + random.below(Int(random.oneIn(3) ? 3_000 : longest)))
         let at = warmUp + Int64(random.below(Int(chaos - min(length, chaos - 1_000))))

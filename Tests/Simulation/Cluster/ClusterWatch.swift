@@ -111,7 +111,7 @@ extension ClusterWorld {
         guard client.kind != .granted || client.putAt > watch.lossAt else { return }
         if let calm = watch.calmSince, client.steadySince < .max {
             let since = max(calm, client.steadySince)
-            for (node, process) in live where process.isReady && now - (process.freshAt ?? .min / 2) > bound {
+            for (node, process) in live where process.isReady {
                 for key in client.keys where !process.answers(key, now: node.clock.now) {
                     let absent = now - since
                     guard absent > bound + client.interval else { continue }
@@ -130,7 +130,7 @@ extension ClusterWorld {
         }
         let node = nodes[client.stickNode]
         guard let process = node.running, process.isReady, !process.isFenced, node.late == 0,
-            now - (process.freshAt ?? .min / 2) > lease, now - process.startedAt > lease + 3_000_000
+            now - process.startedAt > lease + 3_000_000
         else { return }
         figures.stickChecks += 1
         for key in client.keys where !process.answers(key, now: node.clock.now) {
@@ -346,7 +346,7 @@ extension ClusterWorld {
             let isEverywhere = contexts.allSatisfy {
                 $0.contains(origin: made.version.origin, sequence: made.version.sequence)
             }
-            return isEverywhere || !nodes[made.node].crashedBoots.contains(made.boot) && !isOfFormerLife(made)
+            return isEverywhere || !nodes[made.node].crashedBoots.contains(made.boot) && isOfRunningProcess(made)
         }
         let name = books.name(key)
         if let best = lasting.max(by: { $0.version < $1.version }) {
@@ -366,14 +366,8 @@ extension ClusterWorld {
         }
     }
 
-    /// Whether an operation was made before its process began anew: what nobody had heard of by then is gone.
-    private func isOfFormerLife(_ made: ClusterBooks.Made) -> Bool {
-        guard let process = nodes[made.node].process, process.boot == made.boot else {
-            // It left and took with it what it could not tell.
-            return true
-        }
-        return process.origin != made.version.origin
-    }
+    /// A process that has left may have taken operations with it that no other node had received.
+    private func isOfRunningProcess(_ made: ClusterBooks.Made) -> Bool { nodes[made.node].process?.boot == made.boot }
 
     private static func text(_ value: PutValue) -> String {
         switch value {

@@ -204,7 +204,7 @@ package final class ClusterWorld {
             startedAt: now)
         if scenario.usesAPIs { process.apis = ClusterAPIServer(registry, on: node) }
         node.process = process
-        books.begin(node.number, registry, isEmpty: content == nil)
+        books.begin(node.number, boot: node.boots, registry, isEmpty: content == nil)
         registry.addObserver(observer)
         _ = observer.take()
         give(.start, to: node)
@@ -356,19 +356,8 @@ package final class ClusterWorld {
     func drain(_ node: ClusterNode) {
         guard let process = node.process else { return }
         let batches = process.observer.take()
-        guard !batches.isEmpty else { return }
-        let hasBegunAnew = process.registry.origin != process.origin
-        if hasBegunAnew {
-            process.origin = process.registry.origin
-            process.freshAt = now
-            figures.freshStarts += 1
-            tell("n\(node.number) begins anew as \(process.origin & 0xffff)")
-            books.beginFresh(node.number)
-        }
         for batch in batches {
             for change in batch.changes where change.contentChanged || change.hasNewVersion {
-                // What is dropped then has not been removed: it may come again.
-                if hasBegunAnew, change.current == nil { continue }
                 tell("n\(node.number) \(String(decoding: change.key, as: UTF8.self)) \(change.version.brief)")
                 if change.kind == .expiry {
                     if change.version.origin == process.origin {

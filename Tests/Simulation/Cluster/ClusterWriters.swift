@@ -105,8 +105,6 @@ extension ClusterWorld {
         let value = await read(resource, at: node)
         figures.writeChecks += 1
         guard !writer.history.allows(value, skew: scenario.clockSkew * 1_000) else { return }
-        // A node that starts fresh drops leased entries that nobody renews.
-        guard resource.leaseSeconds == nil || figures.freshStarts == 0 else { return }
         fail(
             .acknowledgedWrite,
             "\(resource.api) \(resource.id) is \(value.map { "\($0)" } ?? "absent") at n\(node.number) after "
