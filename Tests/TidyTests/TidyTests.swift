@@ -62,7 +62,7 @@ struct TidyTests {
         "Memberlist": ["Basics", "Cryptography", "Glibc"],
         "Replication": [
             "Cryptography", "DNSClient", "DNSWire", "Memberlist", "Basics", "RegistryStore", "DequeModule",
-            "FoundationEssentials", "Logging", "NIOCore", "NIOPosix", "Synchronization",
+            "FoundationEssentials", "Dispatch", "Logging", "NIOCore", "NIOPosix", "Synchronization",
         ],
         "YAML": ["CYAML"],
         "regdns": [
