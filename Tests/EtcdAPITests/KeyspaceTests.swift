@@ -1,3 +1,4 @@
+import RegdnsTestKit
 import RegistryStore
 import Testing
 
