@@ -10,7 +10,7 @@ struct SoakTests {
     private final class Follower: RegistryObserver {
         struct State {
             var revision: Int64 = -1
-            var entries: [String: ObjectIdentifier] = [:]
+            var entries: [String: Entry] = [:]
             var problems: [String] = []
         }
 
@@ -24,12 +24,24 @@ struct SoakTests {
                 state.revision = batch.revision
                 for change in batch.changes {
                     let place = "\(change.namespace) \(text(change.key))"
-                    if state.entries[place] != change.previous.map({ ObjectIdentifier($0) }) {
+                    if !Self.isKnown(change.previous, as: state.entries[place]) {
                         state.problems.append("\(place) was not what the change says, revision \(batch.revision)")
                     }
-                    state.entries[place] = change.current.map { ObjectIdentifier($0) }
+                    state.entries[place] = change.current
                 }
             }
+        }
+
+        func registryDidRestamp(_ changes: [Change]) {
+            state.withLock { state in
+                for change in changes { state.entries["\(change.namespace) \(text(change.key))"] = change.current }
+            }
+        }
+
+        /// A restamp is not reported if the same batch goes on to change the entry.
+        private static func isKnown(_ entry: Entry?, as known: Entry?) -> Bool {
+            guard let entry, let known else { return entry == nil && known == nil }
+            return entry === known || entry.version > known.version && EntryRevisions(entry) == EntryRevisions(known)
         }
     }
 
@@ -148,7 +160,7 @@ struct SoakTests {
                 entries["\(namespace) \(text(entry.key))"] = ObjectIdentifier(entry)
             }
         }
-        let seen = follower.state.withLock { ($0.entries, $0.problems, $0.revision) }
+        let seen = follower.state.withLock { ($0.entries.mapValues { ObjectIdentifier($0) }, $0.problems, $0.revision) }
         #expect(seen.0 == entries, "\(note)")
         #expect(seen.1.isEmpty, "\(note)")
         #expect(seen.2 == fixture.registry.revision, "\(note)")
