@@ -61,7 +61,8 @@ struct RemovalTests {
         let upper = KeyRange(prefix: prefix).upper
         let keys = twins[1].registry.range(namespace: .default, lower: prefix, upper: upper).entries.map(\.key)
         let atOnce = try twins[0].registry.apply([.deleteRange(namespace: .default, lower: prefix, upper: upper)])
-        let oneByOne = try twins[1].registry.apply(keys.map { .delete(namespace: .default, key: $0) })
+        let selector = twins[1].registry.intents(deletingUnseen: .keys(KeyRange(prefix: prefix)), in: .default)
+        let oneByOne = try twins[1].registry.apply(selector + keys.map { Intent.delete(namespace: .default, key: $0) })
         #expect(describe(atOnce.changes) == describe(oneByOne.changes), "seed \(seed)")
         expectEqual(twins, seed)
         // What comes later finds everything in its place.

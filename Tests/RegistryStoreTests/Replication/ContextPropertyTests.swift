@@ -137,9 +137,11 @@ struct ContextPropertyTests {
         ]
         #expect(throws: RegistryError.self) { try fixture.registry.apply(intents) }
         #expect(fixture.registry.digest() == before)
-        // An equal put moves nothing that others see.
+        // The first equal put gets a new version. A repeat changes nothing that peers see.
         try fixture.put(fixture.key("a"), "1", lease: .own(milliseconds: 1000))
-        #expect(fixture.registry.digest() == before)
+        let restamped = fixture.registry.digest()
+        try fixture.put(fixture.key("a"), "1", lease: .own(milliseconds: 1000))
+        #expect(restamped != before && fixture.registry.digest() == restamped)
         #expect(fixture.inconsistency == nil)
     }
 }
