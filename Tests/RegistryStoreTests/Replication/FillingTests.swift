@@ -107,6 +107,8 @@ struct FillingTests {
         for _ in 0..<20 { try Self.change(random.oneIn(2) ? pair.a : pair.b, &random) }
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         try SyncPair.sync(pair.b.registry, to: pair.a.registry)
+        // A repeated write gets its version only when the conflicting write has arrived.
+        try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         #expect(pair.a.registry.digest() == pair.b.registry.digest())
         #expect(pair.b.inconsistency == nil)
     }
