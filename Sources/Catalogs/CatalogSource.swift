@@ -96,11 +96,13 @@ package struct CatalogItem: Hashable, Sendable {
 
     /// The same with `mark` after its id.
     func marked(_ mark: String) -> CatalogItem? {
-        registration.instance.map {
-            CatalogItem(
-                namespace: namespace, service: $0.service, id: $0.id + mark, endpointType: $0.endpointType,
-                endpoint: $0.endpoint, tags: $0.tags, status: $0.status, metadata: $0.metadata, extra: $0.extra)
-        }
+        guard let instance = registration.instance else { return nil }
+        var marked = registration
+        marked.instance = InstanceAttributes(
+            service: instance.service, id: instance.id + mark, tags: instance.tags, status: instance.status,
+            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
+            extra: instance.extra, origin: "")
+        return CatalogItem(namespace: namespace, registration: marked)
     }
 
     /// - Parameter registration: has an `instance`; without one nothing is registered.

@@ -15,6 +15,16 @@ struct CatalogFileTests {
             + "\(instance?.status ?? "") \(instance?.tags.joined(separator: ",") ?? "") \(metadata)"
     }
 
+    @Test func readsPriorityAndWeight() throws {
+        let entry = "instances:\n- {service_name: db, endpoint: {value: '10.9.0.1:1'}, priority: 5, weight: "
+        let item = try #require(try parse(entry + "9000}", .yaml).items.first)
+        for registration in [item.registration, item.marked("-2")?.registration] {
+            #expect(registration?.priority == 5 && registration?.weight == 9000)
+        }
+        let fault = #expect(throws: CatalogFile.Fault.self) { try parse(entry + "65536}", .yaml) }
+        #expect(fault?.reason == "weight: expected a whole number from 0 to 65535, got 65536")
+    }
+
     /// The ids are those of Amalgam8's registry: SHA-256 over service, type and value.
     @Test(arguments: [
         (

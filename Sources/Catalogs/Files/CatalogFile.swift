@@ -170,11 +170,24 @@ private struct FileEntry {
         let tags = try self.tags()
         guard !service.isEmpty else { throw Omission(reason: "the entry has no service_name, and is left out") }
         guard !address.isEmpty else { throw Omission(reason: "\(service) has no endpoint.value, and is left out") }
-        return CatalogItem(
+        let item = CatalogItem(
             namespace: namespace, service: service,
             id: SHA256.hex(Array("\(service)/\(type)/\(address)".utf8), digits: 16),
             endpointType: type.isEmpty ? "tcp" : type, endpoint: address, tags: tags + [CatalogFile.tag],
             status: status.isEmpty ? "UP" : status, metadata: value.member("metadata")?.serialized())
+        var registration = item.registration
+        registration.priority = try srvField("priority")
+        registration.weight = try srvField("weight")
+        return CatalogItem(namespace: namespace, registration: registration)
+    }
+
+    /// A 16-bit field of the SRV record; 0 if it is not set.
+    private func srvField(_ name: String) throws(Omission) -> Int {
+        guard let member = value.member(name) else { return 0 }
+        guard let number = member.int64Value.flatMap({ UInt16(exactly: $0) }) else {
+            throw mismatch(name, member, "a whole number from 0 to 65535")
+        }
+        return Int(number)
     }
 
     private func tags() throws(Omission) -> [String] {
