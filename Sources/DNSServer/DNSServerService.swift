@@ -43,7 +43,8 @@ package final class DNSServerService: Service {
         self.forwarder = forwarder
         self.stubs = stubs
         self.logger = logger
-        view = DNSView(configuration: configuration.view, layout: registry.layout)
+        view = DNSView(configuration: configuration.view, layout: registry.layout, clock: clock)
+        view.restoreReservations(from: registry)
         registry.addObserver(view)
         if let stubs { registry.addObserver(stubs) }
         // What it took to read the registry and to fill the view is not needed again.

@@ -118,4 +118,17 @@ import Testing
         let answer = try server.ask("shop.skydns.local", .a) { _ in ExternalAnswer(rcode: .servFail) }
         #expect(answer.rcode == .servFail && answer.answers.isEmpty && answer.authorities.isEmpty)
     }
+
+    @Test func aCNAMEQueryReturnsTheAliasOfASingleInstance() throws {
+        let server = try ViewHarness()
+        try server.register("ext", "a", host: .name("db.other.test"), tags: ["v1"])
+        for name in ["ext", "ext.v1", "a.ext", "any.ext", "_ext._tcp"].map({ $0 + ".skydns.local" }) {
+            #expect(try server.ask(name, .cname).texts == ["\(name). CNAME db.other.test."])
+        }
+        try server.register("ext", "b", host: .ipv4(1))
+        #expect(try server.ask("ext.skydns.local", .cname).answers.isEmpty)
+        // As in SkyDNS, a folder of plain keys is not an alias.
+        try server.put("/skydns/local/skydns/keys/a", #"{"host":"db.other.test"}"#)
+        #expect(try server.ask("keys.skydns.local", .cname).answers.isEmpty)
+    }
 }

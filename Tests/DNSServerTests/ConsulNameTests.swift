@@ -44,7 +44,7 @@ import Testing
             ("none.node.consul", .a, "NXDOMAIN"), ("0a000001.addr.consul", .a, "A 10.0.0.1"),
             ("0a000001.addr.dc1.consul", .aaaa, ""), ("0a0001.addr.consul", .a, "NXDOMAIN"),
             ("zz.addr.consul", .a, "NXDOMAIN"), ("service.consul", .a, ""), ("web.consul", .a, "NXDOMAIN"),
-            ("web.skydns.local", .a, "A 10.0.0.1|A 10.0.0.2|A 10.0.0.5"),
+            ("web.skydns.local", .a, "A 10.0.0.1|A 10.0.0.2"),
         ])
     func names(name: String, type: RRType, expected: String) throws {
         let answer = try Self.server().ask(name, type)

@@ -27,6 +27,15 @@ struct ExplanationTests {
             Question(name: try DomainName(name), type: type), for: namespace, from: ClientAddress(octets: client))
     }
 
+    @Test func explainsWhyATaggedInstanceIsExcluded() async throws {
+        let server = try ViewHarness()
+        try server.register("redis", "r", host: .ipv4(1), status: "DOWN")
+        try server.register("exporter", "e", host: .ipv4(2), tags: ["redis"])
+        let texts = try await explain(server, "redis.skydns.local").reasons.map(\.text)
+        #expect(texts.contains { $0.hasPrefix("exporter/e is left out: redis.skydns.local belongs to a service") })
+        #expect(texts.contains { $0.contains("stays reserved") })
+    }
+
     @Test("Namespaces are told of their own registrations alone, and of others what the DNS tells everybody")
     func tenants() async throws {
         let (open, guarded) = (Namespace("open"), Namespace("guarded"))

@@ -64,6 +64,7 @@ import Testing
         for step in 0..<150 {
             if known.count > 8, random.oneIn(2) {
                 try known.remove(at: random.below(known.count)).remove(from: server)
+                server.view.expireReservations(now: .max)
             } else {
                 number += 1
                 let isKey = random.oneIn(3)

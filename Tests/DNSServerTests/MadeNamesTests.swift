@@ -54,6 +54,21 @@ import Testing
         #expect(server.view.faults() == [])
     }
 
+    @Test func keyFoldersResolveInAnyLetterCase() throws {
+        let server = try ViewHarness()
+        try server.put("/skydns/local/skydns/East/MyApp/one", #"{"host":"10.0.0.1","port":80}"#)
+        try server.put("/skydns/local/skydns/East/MyApp/Two", #"{"host":"10.0.0.2","port":80}"#)
+        for name in ["east", "myapp.east", "MYAPP.East", "*.myapp.east", "myapp.*"] {
+            #expect(try server.numbers(name) == [1, 2], "\(name)")
+        }
+        try Self.checkTargets(server, "myapp.east.skydns.local", .srv)
+        try server.delete("/skydns/local/skydns/East/MyApp/one")
+        #expect(try server.numbers("myapp.east") == [2])
+        try server.delete("/skydns/local/skydns/East/MyApp/Two")
+        #expect(try server.numbers("east") == nil)
+        #expect(server.view.counts.names == 1 && server.view.faults() == [])
+    }
+
     @Test func registrationsHaveHostNames() throws {
         let server = try ViewHarness()
         try server.register("My_App", "node1:web_1:80", host: .ipv4(0x0A00_0001), tags: ["v1.2"])
@@ -97,6 +112,8 @@ import Testing
         #expect(try addresses("t") == ["1", "2"], "a tag is borne by both")
         try Self.checkTargets(server, "t.skydns.local", .srv)
         try delete("web-api", "y")
+        #expect(try addresses("web-api") == [], "the name stays reserved")
+        server.view.expireReservations(now: .max)
         #expect(try addresses("web-api") == ["1"])
         // A key bears its name as well.
         try server.put("/skydns/local/skydns/web-api/k", #"{"host":"0.0.0.3"}"#)
@@ -120,6 +137,7 @@ import Testing
             }
             try server.delete("/skydns/local/skydns/web-api/b")
         }
+        server.view.expireReservations(now: .max)
         #expect(try server.ask("web-api.skydns.local", .a).texts == ["web-api.skydns.local. A 10.0.0.1"])
         #expect(server.view.faults() == [])
     }

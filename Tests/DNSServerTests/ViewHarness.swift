@@ -34,7 +34,8 @@ final class ViewHarness: @unchecked Sendable {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: name, tenants: tenants.map { ($0.namespace, $0.domains) }),
             node: "test", origin: 1, clock: clock, isMirror: isMirror)
-        view = DNSView(configuration: configuration, layout: registry.layout, seed: 7, answerOctets: answerOctets)
+        view = DNSView(
+            configuration: configuration, layout: registry.layout, seed: 7, answerOctets: answerOctets, clock: clock)
         if let observer { registry.addObserver(observer) }
         registry.addObserver(view)
         guard

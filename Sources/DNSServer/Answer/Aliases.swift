@@ -158,6 +158,21 @@ extension Resolver {
             data: .name(target))
     }
 
+    /// The response to a CNAME query: the alias that an A query for the same name returns. As in SkyDNS, a plain etcd
+    /// key is an alias only at its own name.
+    ///
+    /// - Parameter depth: the label count of the name in the tree that was queried; nil for wildcards and other
+    ///   synthesized names.
+    func cnameSections(of members: [Member], owner: [UInt8], depth: Int?, _ lookup: inout Lookup) -> Sections {
+        let grouped = self.grouped(members, &lookup)
+        guard grouped.count == 1, let member = grouped.first,
+            member.registration.instance != nil || (members.count == 1 && member.depth == depth),
+            let alias = aliasRecord(of: member, owner: owner)
+        else { return Sections() }
+        lookup.notes?.use(member)
+        return Sections(answers: [alias])
+    }
+
     /// Whether a registration is no alias that leads to nothing but this: SkyDNS has NODATA for hosts of its domain
     /// that lack what is asked for, and for circles.
     func isHidden(_ end: ChainEnd) -> Bool {

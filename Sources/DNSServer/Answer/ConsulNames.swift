@@ -129,6 +129,9 @@ extension Resolver {
                 sections = addressSections(
                     of: members, owner: owner, types: [lookup.type], chain: [owner], mayAlias: true, &lookup)
                 for place in sections.answers.indices { sections.answers[place].ttl = 0 }
+            } else if lookup.type == .cname {
+                sections = self.sections(of: members, owner: owner, &lookup)
+                for index in sections.answers.indices { sections.answers[index].ttl = 0 }
             }
             sections.showsFew = true
             if !restOnNodes { place = .asked }

@@ -75,6 +75,10 @@ struct Lookup {
     var validUntil = Int64.max
     /// Members were left out: the answer is honest about it (TC).
     var isPartial = false
+    /// False if the response is a sample of a set that has explicit SRV weights.
+    var scalesWeights = true
+    /// The priorities of the zone file's SRV records at the name being resolved; their weights count as explicit.
+    var zoneFilePriorities: Set<Int> = []
     /// Chains still followed: values that point at large directories of names must not multiply the work.
     var chainBudget = 1024
     /// Takes what the answer rests on, for who asks why; nil for questions of the DNS.

@@ -47,8 +47,8 @@ extension Resolver {
     /// How long a sample is used.
     static let sampleMilliseconds: Int64 = 50
 
-    /// The registrations at and below a node, in no particular order. Equal values are collapsed, unless the question
-    /// is for names.
+    /// The registrations that a name returns (`ViewTree.Scope`), in no particular order. Equal values are collapsed,
+    /// except in PTR queries.
     ///
     /// - Parameter choose: gives what is wanted of a registration, nil to leave it out.
     func members(
@@ -63,33 +63,34 @@ extension Resolver {
             return []
         }
         if part.isLarge { lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds) }
-        if !part.isWhole { lookup.showsPart() }
-        var members: [Member] = []
-        members.reserveCapacity(part.elements.count)
-        for found in part.elements {
-            guard let registration = found.entry.registration else { continue }
-            members.append(Member(entry: found.entry, registration: registration, name: found.name.name))
-        }
+        if part.dependsOnOthers { lookup.dependsOnOthers = true }
+        if !part.isWhole { noteSample(of: node, &lookup) }
+        let members = Self.members(of: part.elements)
         if let notes = lookup.notes {
             let (top, total) = look(&lookup) { ($0.ownName(of: node), $0.memberCount(of: node)) }
             notes.find(members, at: node, named: top, of: part.isWhole ? nil : total)
+            let (others, hidden) = look(&lookup) { $0.hiddenMembers(below: node) }
+            notes.hide(Self.members(of: others), hidden, at: node, keeping: members)
         }
-        let wanted = Self.withoutNeighbours(members, at: node.name).compactMap(choose)
+        let wanted = members.compactMap(choose)
         return lookup.type == .ptr ? wanted : Self.collapse(wanted)
     }
 
-    /// Where a service has the name of a namespace of Kubernetes, that name means the service, and not all that runs in
-    /// the namespace.
-    static func withoutNeighbours(_ members: [Member], at name: [UInt8]) -> [Member] {
-        let depth = TreeName.labelCount(name) + 2
-        guard let label = TreeName.labels(of: name).first,
-            members.contains(where: { $0.entry.instance?.extra != nil && $0.depth == depth })
-        else { return members }
-        let others = members.filter { member in
-            guard member.depth == depth, let namespace = member.entry.instance?.kubernetesNamespace else { return true }
-            return !label.elementsEqual(namespace.utf8)
+    /// Records that the response has only a sample of the registrations below a name. Its weights are unscaled if any
+    /// registration of the whole set has an explicit weight, so that they do not change from sample to sample.
+    func noteSample(of node: NameNode, _ lookup: inout Lookup) {
+        lookup.showsPart()
+        if look(&lookup, { $0.hasExplicitWeights(below: node) }) { lookup.scalesWeights = false }
+    }
+
+    private static func members(of found: [ViewTree.Found]) -> [Member] {
+        var members: [Member] = []
+        members.reserveCapacity(found.count)
+        for each in found {
+            guard let registration = each.entry.registration else { continue }
+            members.append(Member(entry: each.entry, registration: registration, name: each.name.name))
         }
-        return others.isEmpty ? members : others
+        return members
     }
 
     /// Keeps of equal values the one with the smallest key.

@@ -43,6 +43,12 @@ struct PlainRecord: Hashable {
     /// Whether it only leads to another name, where the answer is.
     var isAlias: Bool { type == .cname || type == .dname }
 
+    /// Nil unless this is an SRV record.
+    var srvPriority: Int? {
+        guard case .srv(let priority, _, _, _) = data else { return nil }
+        return Int(priority)
+    }
+
     /// The target name, where the record has one.
     var target: [UInt8]? {
         switch data {

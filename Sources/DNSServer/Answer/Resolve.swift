@@ -34,12 +34,9 @@ extension Resolver {
             }
             return find(at: place, isKept: false, &lookup)
         }
-        // In a reverse zone among the domains a key's host is where its name points, as outside all zones.
-        if zone.authority.isDomain, case .sections(var sections, _) = findReverse(&lookup) {
-            sections.isAuthoritative = true
-            return .sections(sections, nil)
-        }
         let found = exactPlace(of: name)
+        let isReverse = ReverseName.isReverse(name)
+        if isReverse, let sections = reverseSections(inZoneAt: found, &lookup) { return .sections(sections, nil) }
         if found?.file?.hasRecords != true, let pattern = WildcardPattern(name, in: zone),
             matches(pattern, zone, &lookup)
         {
@@ -49,7 +46,8 @@ extension Resolver {
             lookup.notes?.note(service)
             return findVirtual(service, found: found, zone: number, &lookup)
         }
-        if let found { return find(at: found, isKept: true, &lookup) }
+        // With client restrictions, another client may get PTR records that this one does not.
+        if let found { return find(at: found, isKept: !isReverse || domains.isOpenToAll, &lookup) }
         if let wildcard = coveringWildcard(name) { return find(at: wildcard, isKept: false, &lookup) }
         return .nxdomain(zone: number)
     }
@@ -100,7 +98,10 @@ extension Resolver {
             sections.unifiesTTL = false
             return sections
         }
+        let outerPriorities = lookup.zoneFilePriorities
+        lookup.zoneFilePriorities = Set(sections.answers.compactMap(\.srvPriority))
         let more = registrationSections(at: place, owner: owner, types: types, chain: chain, &lookup)
+        lookup.zoneFilePriorities = outerPriorities
         sections.answers += more.answers
         sections.additionals += more.additionals
         return sections
@@ -166,17 +167,15 @@ extension Resolver {
             return nameServerRecords(owner: owner, &lookup)
         }
         guard let node = place.node else { return Sections() }
-        let mayAlias = place.file?.hasRecords != true
-        if types == [.cname] {
-            // Only the value of exactly this name is one (SkyDNS).
-            guard mayAlias, let entry = look(&lookup, { $0.onlyEntry(at: node) }),
-                let registration = entry.registration
-            else { return Sections() }
-            let member = Member(entry: entry, registration: registration, name: owner)
-            lookup.notes?.use(member)
-            return Sections(answers: aliasRecord(of: member, owner: owner).map { [$0] } ?? [])
-        }
+        // The host of a reverse key is the target of a PTR record, not of an alias.
+        let isReverse = ReverseName.isReverse(node.name)
+        if isReverse, types == [.ptr] { return Sections(answers: keyPointers(at: node, owner: owner, &lookup)) }
+        let mayAlias = place.file?.hasRecords != true && !isReverse
         let members = members(below: node, &lookup)
+        if types == [.cname] {
+            guard mayAlias else { return Sections() }
+            return cnameSections(of: members, owner: owner, depth: TreeName.labelCount(node.name), &lookup)
+        }
         guard types.isDisjoint(with: Self.addressTypes) else {
             return addressSections(
                 of: grouped(members, &lookup), owner: owner, types: types, chain: chain, mayAlias: mayAlias, &lookup)
@@ -196,6 +195,7 @@ extension Resolver {
         case .srv: serviceRecords(grouped(members, &lookup), owner: owner, &lookup)
         case .txt: Sections(answers: textRecords(grouped(members, &lookup), owner: owner, &lookup))
         case .mx: mailRecords(members, owner: owner, &lookup)
+        case .cname: cnameSections(of: members, owner: owner, depth: nil, &lookup)
         default: Sections()
         }
     }

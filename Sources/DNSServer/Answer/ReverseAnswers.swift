@@ -1,42 +1,17 @@
 import DNSWire
 import RegistryStore
 
-/// Names outside every zone file: reverse names of registrations and SkyDNS's arpa keys; everything else is forwarded.
-/// Who may not ask for what a reverse name leads to gets the answer that he would get without it: none is kept.
+/// Reverse names of instances and SkyDNS's reverse keys, inside and outside zone files.
+///
+/// A client that may not query a tenant's domains gets the response that it would get without that tenant's
+/// registrations, so these responses are never cached.
 extension Resolver {
+    /// Resolves a name outside all zones; everything but a known reverse name is forwarded.
     func findReverse(_ lookup: inout Lookup) -> Finding {
         guard lookup.type == .ptr, ReverseName.isReverse(lookup.question) else { return .forward }
-        var records: [PlainRecord] = []
-        var authoritative = false
-        if let address = ReverseName.address(lookup.question) {
-            let (entries, isWhole) = view.entries(at: address)
-            if !isWhole { lookup.showsPart() }
-            for entry in entries {
-                guard isTold(entry, lookup), let registration = entry.registration,
-                    let target = view.entryNames.names(of: entry).first.flatMap(names.hostName)
-                else { continue }
-                let member = Member(entry: entry, registration: registration, name: target)
-                authoritative = true
-                lookup.notes?.use(member)
-                records.append(
-                    .init(
-                        owner: lookup.question, type: .ptr, ttl: ttl(of: member), deadlineSlot: entry.deadlineSlot,
-                        data: .name(target)))
-            }
-        }
-        if let node = names.node(of: lookup.question) {
-            for entry in look(&lookup, { $0.entries(atLeaf: node) }) {
-                guard isTold(entry, lookup), let registration = entry.registration,
-                    let target = Self.hostName(registration.host)
-                else { continue }
-                let member = Member(entry: entry, registration: registration, name: lookup.question)
-                lookup.notes?.use(member)
-                records.append(
-                    .init(
-                        owner: lookup.question, type: .ptr, ttl: ttl(of: member), deadlineSlot: entry.deadlineSlot,
-                        data: .name(target)))
-            }
-        }
+        var records = instancePointers(&lookup)
+        var authoritative = !records.isEmpty
+        records += keyPointers(&lookup)
         if records.isEmpty, Localhost.reverseNames.contains(lookup.question) {
             lookup.notes?.noteLocalAddress()
             authoritative = true
@@ -46,6 +21,68 @@ extension Resolver {
         }
         guard !records.isEmpty else { return .forward }
         return .sections(Sections(answers: records, isAuthoritative: authoritative), nil)
+    }
+
+    /// Resolves a reverse name inside a zone, where registrations are served beside the records of the file. Nil if
+    /// they add nothing to what `found` has.
+    func reverseSections(inZoneAt found: Place?, _ lookup: inout Lookup) -> Sections? {
+        let name = lookup.question
+        // A CNAME stands alone (RFC 2317 delegations).
+        guard found?.file?[.cname] == nil else { return nil }
+        if lookup.type == .ptr {
+            // A new instance with this address changes the response without changing the tree at this name.
+            lookup.dependsOnOthers = true
+            let records = instancePointers(&lookup) + keyPointers(&lookup)
+            if !records.isEmpty {
+                let ofFile = sections(at: Place(file: found?.file), owner: name, types: [.ptr], chain: [name], &lookup)
+                return Sections(answers: ofFile.answers + records)
+            }
+        }
+        return found == nil && hasInstances(atOrBelow: name, lookup) ? Sections() : nil
+    }
+
+    /// Whether a reverse name exists because of an instance's address. NXDOMAIN for a name above an address would hide
+    /// the address from resolvers that minimize queries (RFC 8020).
+    private func hasInstances(atOrBelow name: [UInt8], _ lookup: Lookup) -> Bool {
+        if let address = ReverseName.address(name) {
+            return view.entries(at: address).entries.contains { isTold($0, lookup) }
+        }
+        guard let network = ReverseName.exactNetwork(name) else { return false }
+        // With client restrictions, the response must not reveal which networks are in use.
+        return !domains.isOpenToAll || view.read { $0.reverse.mayHaveAddress(in: network) }
+    }
+
+    /// The PTR records of the instances that have the queried address.
+    private func instancePointers(_ lookup: inout Lookup) -> [PlainRecord] {
+        guard let address = ReverseName.address(lookup.question) else { return [] }
+        let (entries, isWhole) = view.entries(at: address)
+        if !isWhole { lookup.showsPart() }
+        return entries.compactMap { entry in
+            let target = view.entryNames.names(of: entry).first.flatMap(names.hostName)
+            return target.flatMap { pointer(of: entry, at: lookup.question, to: $0, lookup) }
+        }
+    }
+
+    private func keyPointers(_ lookup: inout Lookup) -> [PlainRecord] {
+        guard let node = names.node(of: lookup.question) else { return [] }
+        return keyPointers(at: node, owner: lookup.question, &lookup)
+    }
+
+    /// The PTR records of the reverse keys at a node.
+    func keyPointers(at node: NameNode, owner: [UInt8], _ lookup: inout Lookup) -> [PlainRecord] {
+        let entries = look(&lookup) { $0.entries(atLeaf: node) }
+        return entries.compactMap { entry in
+            entry.host.flatMap(Self.hostName).flatMap { pointer(of: entry, at: owner, to: $0, lookup) }
+        }
+    }
+
+    /// Nil if the client may not see the entry.
+    private func pointer(of entry: Entry, at owner: [UInt8], to target: [UInt8], _ lookup: Lookup) -> PlainRecord? {
+        guard isTold(entry, lookup), let registration = entry.registration else { return nil }
+        let member = Member(entry: entry, registration: registration, name: owner)
+        lookup.notes?.use(member)
+        return PlainRecord(
+            owner: owner, type: .ptr, ttl: ttl(of: member), deadlineSlot: entry.deadlineSlot, data: .name(target))
     }
 
     /// Whether who asks may ask for the domains of an entry's tenant.

@@ -24,19 +24,23 @@ extension Resolver {
     func serviceRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         // What has text alone is no target, and so has no share.
         let members = members.filter { $0.registration.host != .none }
-        var weights: [Int: Int] = [:]
-        for member in members { weights[priority(of: member), default: 0] += weight(of: member) }
+        var byPriority: [Int: SRVWeights] = [:]
+        for member in members {
+            let priority = priority(of: member)
+            let isScaled = lookup.scalesWeights && !lookup.zoneFilePriorities.contains(priority)
+            byPriority[priority, default: SRVWeights(isScaled: isScaled)]
+                .add(member.registration.weight, isExplicit: member.registration.hasExplicitWeight)
+        }
         var sections = Sections()
         var seen = Set<[UInt8]>()
         for member in members {
             let registration = member.registration
-            let sum = weights[priority(of: member)] ?? 100
-            let share = Self.share(of: weight(of: member), among: sum)
-            guard let target = target(of: member, &lookup) else { continue }
-            lookup.notes?.use(
-                member, priority: priority(of: member), share: (weight(of: member), sum, share))
+            guard let weights = byPriority[priority(of: member)], let target = target(of: member, &lookup) else {
+                continue
+            }
+            lookup.notes?.use(member, priority: priority(of: member), weights: weights)
             let data = PlainRecord.Data.srv(
-                UInt16(truncatingIfNeeded: priority(of: member)), UInt16(truncatingIfNeeded: share),
+                UInt16(truncatingIfNeeded: priority(of: member)), weights.served(registration.weight),
                 UInt16(truncatingIfNeeded: registration.port), target)
             sections.answers.append(
                 .init(
@@ -146,15 +150,4 @@ extension Resolver {
     }
 
     private func priority(of member: Member) -> Int { configuration.defaults.priority(member.registration.priority) }
-
-    private func weight(of member: Member) -> Int { Self.weight(member.registration.weight) }
-
-    /// Weights outside what SRV holds cannot be summed safely, so they are clamped to its range.
-    static func weight(_ stored: Int) -> Int { stored == 0 ? 100 : max(0, min(stored, 65_535)) }
-
-    /// The part of a hundred that a weight is of the sum of all. SkyDNS's order of operations, in floating point:
-    /// 100 / sum x own, rounded down. All weights are 0 where values below it were stored.
-    static func share(of weight: Int, among sum: Int) -> Int {
-        sum == 0 ? 0 : Int((100.0 / Double(sum) * Double(weight)).rounded(.down))
-    }
 }

@@ -79,7 +79,7 @@ extension Resolver {
             sections.answers = Set(pointers).sorted { $0.lexicographicallyPrecedes($1) }.map {
                 .init(owner: lookup.question, type: .ptr, ttl: configuration.minTTL, data: .name($0))
             }
-        } else if lookup.type != .cname {
+        } else {
             sections = self.sections(of: members, owner: lookup.question, &lookup)
             if lookup.type == .txt, sections.answers.isEmpty, owner != nil, !members.isEmpty {
                 // DNS-SD instances always have a TXT record, if only an empty string (RFC 6763 section 6.1).

@@ -61,9 +61,8 @@ extension Resolver {
         } else {
             match(base, pattern.descent[...], &members, &lookup)
             members = Self.collapse(members)
+            if lookup.isPartial { noteSample(of: base, &lookup) }
         }
-        // CNAME questions are for exact keys.
-        guard lookup.type != .cname else { return .sections(Sections(), nil) }
         let isAtBase = pattern.isOfAll && WildcardPattern.keptType(lookup) != nil
         let place = isAtBase ? Place(node: base, isWildcard: true) : .asked
         return .sections(sections(of: members, owner: lookup.question, &lookup), isNew ? place : nil)
@@ -84,6 +83,12 @@ extension Resolver {
             if let child = look(&lookup, { $0.child(of: node, label) }) {
                 match(child, descent.dropFirst(), &members, &lookup)
             }
+            return
+        }
+        // `*.SERVICE` means the instances of the service, even if a tag has the same name.
+        if descent.count == 1, look(&lookup, { $0.isRestricted(node) }) {
+            let depth = TreeName.labelCount(node.name)
+            members += self.members(below: node, &lookup) { $0.depth > depth ? $0 : nil }
             return
         }
         let children = look(&lookup) { $0.children(of: node) }

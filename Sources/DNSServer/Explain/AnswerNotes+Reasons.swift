@@ -56,14 +56,19 @@ extension AnswerNotes {
     ) -> String {
         let member = candidate.member
         var text = "\(label(member.entry)) answers \(way(to: candidate, contents))"
-        if case .served(let priority, let share) = candidate.use {
+        if case .served(let priority, let weights) = candidate.use {
             text += ", with priority \(priority)"
             if member.registration.priority == 0 { text += " (the server's default)" }
             if let firstPriority, priority > firstPriority {
                 text += ", so that clients ask for it when those of priority \(firstPriority) fail"
             }
-            if let share {
-                text += " and weight \(share.shown): its \(share.own) of \(share.sum), which all of this priority have"
+            if let weights {
+                let stored = member.registration.weight
+                text += " and weight \(weights.served(stored))"
+                text +=
+                    weights.isScaled
+                    ? ": its \(SRVWeights.unscaled(stored)) of \(weights.sum), which all of this priority have"
+                    : stored == 0 ? " (the default, not scaled)" : " (as registered, not scaled)"
             }
         }
         return text + "; " + life(of: member, context) + "."

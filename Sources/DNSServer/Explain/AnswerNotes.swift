@@ -18,7 +18,7 @@ final class AnswerNotes: Sendable {
     enum Use: Sendable {
         case open
         case answered
-        case served(priority: Int, share: Share?)
+        case served(priority: Int, weights: SRVWeights?)
         case leftOut(String)
 
         var isAnswered: Bool {
@@ -28,9 +28,6 @@ final class AnswerNotes: Sendable {
             }
         }
     }
-
-    /// The weight of a registration, of which sum, and what the answer says.
-    typealias Share = (own: Int, sum: Int, shown: Int)
 
     struct Contents: Sendable {
         /// In the order in which they were found.
@@ -98,16 +95,29 @@ final class AnswerNotes: Sendable {
     ///   - total: how many there are when these are a part.
     func find(_ members: [Member], at node: NameNode, named top: [UInt8]?, of total: Int?) {
         let top = top ?? node.name
-        if node.isGiven { noteMade(node.name, of: top) }
+        if node.name != top { noteMade(node.name, of: top) }
         if let total {
             note(
                 .part,
                 "\(text(top)) has \(total) registrations; answers show \(members.count) of them, others next time.")
         }
         state.withLock { state in for member in members { _ = place(of: member, top, &state) } }
-        leaveOut(members, but: Resolver.withoutNeighbours(members, at: node.name)) { _ in
-            "the name means the service, not the namespace of Kubernetes that is called the same"
-        }
+    }
+
+    /// Notes the registrations below a name that its scope hides. Those in `kept` are returned for another reason.
+    func hide(_ members: [Member], _ hidden: ViewTree.Hidden, at node: NameNode, keeping kept: [Member]) {
+        guard !members.isEmpty else { return }
+        let name = text(node.name)
+        let why =
+            switch hidden {
+            case .tags: "\(name) belongs to a Kubernetes namespace or an instance, which wins over a tag of that name"
+            case .everything: "\(name) is reserved for the service with exactly that name"
+            case .nothing, .tagsAndNamespaces:
+                "\(name) belongs to a service, which wins over a tag or Kubernetes namespace of that name"
+            }
+        leaveOut(members + kept, but: kept) { _ in why }
+        guard kept.isEmpty else { return }
+        note(.name, "\(name) stays reserved while its instances are unhealthy, and for an hour after the last is gone.")
     }
 
     /// Notes why some of several registrations are not used. Of a question for all types one answer is enough.
@@ -144,11 +154,11 @@ final class AnswerNotes: Sendable {
     }
 
     /// A registration that has a record in the answer.
-    func use(_ member: Member, priority: Int? = nil, share: Share? = nil) {
+    func use(_ member: Member, priority: Int? = nil, weights: SRVWeights? = nil) {
         settle(.registry)
         state.withLock { state in
             guard let place = place(of: member, nil, &state) else { return }
-            state.candidates[place].use = priority.map { .served(priority: $0, share: share) } ?? .answered
+            state.candidates[place].use = priority.map { .served(priority: $0, weights: weights) } ?? .answered
         }
     }
 

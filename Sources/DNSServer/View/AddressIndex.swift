@@ -15,6 +15,22 @@ struct AddressIndex {
         return others[address] ?? .none
     }
 
+    /// The largest table that `mayHaveAddress` scans.
+    fileprivate static let scanMax = 8_192
+
+    /// Whether any address is in a network. True if there are too many addresses to scan.
+    func mayHaveAddress(in network: ClientNetwork) -> Bool {
+        let bytes = network.octets
+        let hostBits = bytes.count * 8 - network.prefixLength
+        let prefix = bytes.reduce(UInt128(0)) { $0 << 8 | UInt128($1) } >> hostBits
+        if bytes.count == 4 { return ipv4.mayContain { UInt128($0) >> hostBits == prefix } }
+        return others.count > Self.scanMax
+            || others.keys.contains { host in
+                guard case .ipv6(let high, let low) = host else { return false }
+                return (UInt128(high) << 64 | UInt128(low)) >> hostBits == prefix
+            }
+    }
+
     /// Changes what is registered with an address.
     mutating func change(_ address: ServiceHost, _ body: (inout Leaf) -> Void) {
         if case .ipv4(let number) = address { return ipv4.change(number, body) }
@@ -42,6 +58,10 @@ struct IPv4Table {
     }
 
     subscript(address: UInt32) -> Leaf { leaves[place(of: address)] }
+
+    fileprivate func mayContain(where matches: (UInt32) -> Bool) -> Bool {
+        leaves.count > AddressIndex.scanMax || leaves.indices.contains { !leaves[$0].isEmpty && matches(addresses[$0]) }
+    }
 
     mutating func change(_ address: UInt32, _ body: (inout Leaf) -> Void) {
         if (count + 1) * 5 > leaves.count * 4 { grow() }

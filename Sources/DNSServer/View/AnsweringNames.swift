@@ -31,7 +31,9 @@ extension ViewState {
         var found: [[UInt8]] = []
         for name in names.names(of: entry) {
             guard let index = tree.bearer(of: name), tree[index].leaf.contains(entry) else { continue }
-            if let above = TreeName.parent(of: name), !names.domains.isDomain(above) { add(above, to: &found) }
+            if let above = TreeName.parent(of: name), !names.domains.isDomain(above) {
+                add(above, for: names.role(of: entry, at: name), to: &found)
+            }
             // Who wrote a key asks for it by its own name.
             if entry.storedValue != nil, tree.made.isAskable(name) { add(asked: name, to: &found) }
             add(name, to: &found)
@@ -50,11 +52,17 @@ extension ViewState {
         return found
     }
 
-    /// Adds the names by which clients find a name of the tree, when they can.
-    private func add(_ name: [UInt8], to found: inout [[UInt8]]) {
-        guard tree.bearer(of: name) != nil else { return }
-        for shown in [tree.names.plainName(of: name), tree.names.hostName(of: name)] {
-            if let shown { add(asked: TreeName.folded(shown), to: &found) }
+    /// Adds the names that return the entries which have a role at or below a name of the tree.
+    private func add(_ name: [UInt8], for role: NameRole = .own, to found: inout [[UInt8]]) {
+        guard let index = tree.bearer(of: name) else { return }
+        // A service keeps its derived name even if a tag has that exact spelling.
+        let plain = tree.made.kind(of: name) == .host ? nil : tree.made.plain(name)
+        for case let shown? in [plain, tree.names.plainName(of: name), tree.names.hostName(of: name)] {
+            let asked = TreeName.folded(shown)
+            guard let scope = tree.table.find(asked).flatMap({ tree.scope(of: $0) }), scope.top == index,
+                !scope.hidden.includes(role), tree.memberCount(in: scope) > 0
+            else { continue }
+            add(asked: asked, to: &found)
         }
     }
 

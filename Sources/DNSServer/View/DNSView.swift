@@ -34,6 +34,7 @@ package final class DNSView: RegistryObserver, Sendable {
     private let parts: Mutex<Parts>
     private let current: Mutex<ViewConfiguration>
     private let configurations = Atomic<UInt64>(0)
+    private let clock: RegistryClock
 
     private struct Parts {
         /// Served when no file has them: the domains of the registrations, with SkyDNS's SOA, and `localhost`.
@@ -46,8 +47,9 @@ package final class DNSView: RegistryObserver, Sendable {
     /// - Parameter answerOctets: how much memory composed answers may take.
     package init(
         configuration: ViewConfiguration, layout: KeyLayout, seed: UInt64 = .random(in: .min ... .max),
-        answerOctets: Int = AnswerMemory.usual
+        answerOctets: Int = AnswerMemory.usual, clock: RegistryClock = .system
     ) {
+        self.clock = clock
         let memory = AnswerMemory(most: answerOctets)
         let table = NameTable(seed: seed, answers: memory)
         askedNames = AskedNames(seed: seed, answers: memory)
@@ -71,7 +73,8 @@ package final class DNSView: RegistryObserver, Sendable {
             ViewState(
                 names: entryNames, zones: zones,
                 tree: ViewTree(
-                    domains: domains, table: table, epochs: epochs, defaults: configuration.defaults)))
+                    entryNames: entryNames, table: table, epochs: epochs, defaults: configuration.defaults),
+                clock: clock))
     }
 
     private static func ownZones(
@@ -221,8 +224,36 @@ package final class DNSView: RegistryObserver, Sendable {
     /// stood still does not answer what has ended meanwhile. For ever by default. From any thread.
     package func vouch(until: Int64) { vouchedUntil.store(until, ordering: .relaxed) }
 
-    /// Frees answers and zones that no reader sees any more; called from time to time by the server.
+    /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour. Call this
+    /// before the view observes the registry.
+    func restoreReservations(from registry: Registry) {
+        for (entry, time) in registry.removals(since: clock.monotonicMilliseconds() - ReservedNames.retention) {
+            for reservation in entryNames.reservations(of: entry) {
+                state.withLock { state in
+                    _ = state.tree.reserved.hold(reservation)
+                    _ = state.tree.reserved.release(reservation, now: { time })
+                }
+            }
+        }
+    }
+
+    /// Releases the reserved names that have expired by `now`, in monotonic milliseconds.
+    func expireReservations(now: Int64) {
+        while state.withLock({ state in
+            guard let isVisible = state.expireSomeReservations(now: now) else { return false }
+            if isVisible { noteChange(&state) }
+            return true
+        }) {}
+    }
+
+    /// The names that are reserved without instances, and how many were released early because of the limit.
+    package var retainedNames: (count: Int, evictions: Int) {
+        state.withLock { ($0.tree.reserved.retainedCount, $0.tree.reserved.evictions) }
+    }
+
+    /// Expires reserved names, and frees responses and zones that no reader can see. The server calls it every second.
     package func reclaim() {
+        expireReservations(now: clock.monotonicMilliseconds())
         state.withLock { $0.tree.reclaim() }
         releaseZones()
     }

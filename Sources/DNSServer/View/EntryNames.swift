@@ -100,6 +100,18 @@ enum ReverseName {
         TreeName.isSubdomain(name, of: inAddr) || TreeName.isSubdomain(name, of: ip6)
     }
 
+    /// Whether reverse names can be at or below a folded name.
+    static func mayEnclose(_ name: [UInt8]) -> Bool {
+        isReverse(name) || TreeName.isSubdomain(inAddr, of: name)
+    }
+
+    /// The network of a reverse name whose labels are all parts of an address; nil for other names.
+    static func exactNetwork(_ name: [UInt8]) -> ClientNetwork? {
+        guard let network = network(name) else { return nil }
+        let bitsPerLabel = network.octets.count == 4 ? 8 : 4
+        return network.prefixLength == (TreeName.labelCount(name) - 2) * bitsPerLabel ? network : nil
+    }
+
     /// The address of a complete reverse name (RFC 1035 section 3.5, RFC 3596 section 2.5); nil for others.
     static func address(_ name: [UInt8]) -> ServiceHost? {
         guard let network = network(name), network.prefixLength == network.octets.count * 8 else { return nil }

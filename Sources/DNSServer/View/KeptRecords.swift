@@ -13,6 +13,7 @@ extension Entry {
     fileprivate func hasRecords(of other: Entry) -> Bool {
         guard isAnswered == other.isAnswered, (storedValue == nil) == (other.storedValue == nil) else { return false }
         var (own, others) = (registration, other.registration)
+        guard own?.hasExplicitWeight == others?.hasExplicitWeight else { return false }
         let (instance, another) = (own?.instance, others?.instance)
         own?.instance = nil
         others?.instance = nil

@@ -3,9 +3,9 @@ import RegistryStore
 /// Labels of the tree for the original names of the HTTP dialects.
 ///
 /// An original name stands as it is, as the parts of keys do, so that a service is one wherever it is written. Two
-/// kinds are *marked*: names that are too long, and those that differ from a label by capitals alone, since a key's
-/// directory has no name without its capitals (SkyDNS). They are their DNS label with the original behind it, longer
-/// than 63 octets, so that no question and no key has it.
+/// kinds are *marked*: names that are too long, and those that differ from a label only by capitals, whose SRV targets
+/// are lower case while an etcd key's keep their capitals. A marked label is the DNS label followed by the original,
+/// padded to more than 63 bytes so that it cannot collide with a query or a key.
 enum TreeLabel {
     /// Between label and original; no label has it.
     private static let separator: UInt8 = 0
@@ -135,6 +135,18 @@ struct MadeNames {
 
     /// As a host name; nil when it is too long.
     func host(_ name: [UInt8]) -> [UInt8]? { changed(name, TreeLabel.host) }
+
+    /// The names derived from a name. If several nodes claim the same name, the lowest rank wins: the DNS labels of
+    /// original names (0), the lower-case form of an etcd key (1), the host name (2), the form without A-labels (3).
+    func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] {
+        let (plain, host) = (self.plain(name), self.host(name))
+        var claimed: [(rank: UInt8, name: [UInt8])] = []
+        if let plain, plain != name { claimed.append((kind(of: name) == .capitals ? 1 : 0, plain)) }
+        if let host, host != name, host != plain { claimed.append((2, host)) }
+        if let ascii = ascii(name), ascii != plain, ascii != host { claimed.append((3, ascii)) }
+        // `b.skydns.local` may be another tenant's domain, and `B` a service in `skydns.local`.
+        return claimed.filter { domains.areOfOne($0.name, name) }
+    }
 
     private func changed(_ name: [UInt8], _ change: (ArraySlice<UInt8>) -> [UInt8]) -> [UInt8]? {
         let rest = Array(name[end(name)...])

@@ -25,7 +25,7 @@ struct NameNode: Equatable {
         static let delegated: UInt16 = 1
         /// A wildcard (`*`) exists directly below this name.
         static let hasWildcard: UInt16 = 2
-        /// What is below this name may exist: the zone's file cannot be read, or names are made by Consul's rules.
+        /// Names below this one may exist although the zone does not have them (`Authority.hasOtherNames`).
         static let unknown: UInt16 = 4
         /// The name was made from another one of the tree, and given to its node.
         static let given: UInt16 = 8

@@ -8,10 +8,19 @@ struct NamedChange {
     let before, after: [[UInt8]]
     let addressBefore, addressAfter: ServiceHost?
     let keepsRecords: Bool
+    /// The names that the previous and the current entry reserve; both are empty if they are known to be equal.
+    let released, reserved: [Reservation]
 
     init(_ change: Change, _ names: EntryNames) {
         self.change = change
         keepsRecords = change.keepsRecords
+        let isSameKey = change.previous.map(Self.isPlainKey) == true && change.current.map(Self.isPlainKey) == true
+        if keepsRecords || isSameKey {
+            (released, reserved) = ([], [])
+        } else {
+            released = change.previous.map(names.reservations) ?? []
+            reserved = change.current.map(names.reservations) ?? []
+        }
         after = change.current.map { names.names(of: $0) } ?? []
         addressAfter = change.current.flatMap { names.reverseAddress(of: $0) }
         guard let previous = change.previous else {
@@ -25,6 +34,8 @@ struct NamedChange {
             addressBefore = names.reverseAddress(of: previous)
         }
     }
+
+    private static func isPlainKey(_ entry: Entry) -> Bool { entry.instance == nil && entry.host != nil }
 
     /// Whether the same names and the same address lead to it before and after.
     var isInPlace: Bool {

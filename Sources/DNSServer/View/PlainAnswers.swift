@@ -79,7 +79,8 @@ extension Resolver {
         let defaults = configuration.defaults
         let priority = members[0].priority
         guard targets.count == members.count, members.allSatisfy({ $0.priority == priority }) else { return false }
-        let sum = members.reduce(0) { $0 + Self.weight(Int($1.weight)) }
+        var weights = SRVWeights()
+        for member in members { weights.add(Int(member.weight), isExplicit: member.hasExplicitWeight) }
         /// Where the targets stand.
         var offsets: [Int] = []
         offsets.reserveCapacity(members.count)
@@ -88,7 +89,7 @@ extension Resolver {
                 owner: owner, at: Self.questionOffset, type: .srv, ttl: defaults.ttl(member.ttl, member.deadlineSlot),
                 deadlineSlot: member.deadlineSlot)
             writer.put16(UInt16(truncatingIfNeeded: defaults.priority(Int(priority))))
-            writer.put16(UInt16(truncatingIfNeeded: Self.share(of: Self.weight(Int(member.weight)), among: sum)))
+            writer.put16(weights.served(Int(member.weight)))
             writer.put16(member.port)
             offsets.append(writer.messageBytes)
             if target.isHost {

@@ -12,15 +12,13 @@ struct PlainMember: Hashable, Sendable {
     let port: UInt16
     let priority: UInt16
     let weight: UInt16
+    let hasExplicitWeight: Bool
 
     /// nil when the registration says anything else that an answer may depend on.
-    ///
-    /// - Parameter isNear: whether it is at the name that was asked for, or right below. Of others it matters from
-    ///   where they come (`Resolver.withoutNeighbours`).
-    init?(_ entry: Entry, at place: ViewTree.Index, isNear: Bool) {
+    init?(_ entry: Entry, at place: ViewTree.Index) {
         guard let registration = entry.registration, case .ipv4(let address) = registration.host, address != 0,
             registration.text.isEmpty, registration.group.isEmpty, registration.targetStrip == 0,
-            isNear || registration.instance?.extra == nil, let priority = UInt16(exactly: registration.priority),
+            let priority = UInt16(exactly: registration.priority),
             let weight = UInt16(exactly: registration.weight)
         else { return nil }
         self.place = place
@@ -30,6 +28,7 @@ struct PlainMember: Hashable, Sendable {
         port = UInt16(truncatingIfNeeded: registration.port)
         self.priority = priority
         self.weight = weight
+        hasExplicitWeight = registration.hasExplicitWeight
     }
 }
 
@@ -128,7 +127,7 @@ extension ViewTree {
     ///
     /// - Parameter changes: how many changes the view has seen.
     mutating func plainMembers(below node: NameNode, isWildcard: Bool, changes: UInt64) -> [PlainMember]? {
-        guard let top = index(of: node) else { return nil }
+        guard let top = index(of: node), scope(of: node, at: top).hidden == .nothing else { return nil }
         if isWildcard, !self[top].leaf.isEmpty, firstChild(of: top) != Self.none { return nil }
         let count = members(of: top)
         guard count > 0, count <= Self.wholeMembersMax else { return nil }
@@ -170,7 +169,7 @@ extension ViewTree {
         for each in changed where !each.hasMoved {
             // Without a registration: a name above others that leads there under another name now.
             guard case .one(let entry) = self[each.place].leaf else { continue }
-            guard let member = member(entry, at: each.place, below: top) else { return .others }
+            guard let member = PlainMember(entry, at: each.place) else { return .others }
             renewed.append(member)
         }
         var new: [PlainMember] = []
@@ -178,7 +177,7 @@ extension ViewTree {
         while child != Self.none, changed.contains(where: { $0.place == child && $0.hasMoved }) {
             guard self[top].leaf.isEmpty, firstChild(of: child) == Self.none, case .one(let entry) = self[child].leaf
             else { return .unsure }
-            guard let member = member(entry, at: child, below: top) else { return .others }
+            guard let member = PlainMember(entry, at: child) else { return .others }
             new.append(member)
             child = self[child].next
         }
@@ -217,10 +216,6 @@ extension ViewTree {
     /// One of 64 bits for a number, so that most of the numbers that are not in a short list are not looked for.
     private static func bit(_ number: UInt32) -> UInt64 { 1 << UInt64(number & 63) }
 
-    private func member(_ entry: Entry, at place: Index, below top: Index) -> PlainMember? {
-        PlainMember(entry, at: place, isNear: place == top || parent(of: place) == top)
-    }
-
     // MARK: by all names
 
     /// The members of a name, in the order of the tree; nil when one is not plain. All names are looked at, and the
@@ -244,7 +239,7 @@ extension ViewTree {
                 switch self[at].leaf {
                 case .none: break
                 case .one(let entry):
-                    guard let member = member(entry, at: at, below: top) else { return nil }
+                    guard let member = PlainMember(entry, at: at) else { return nil }
                     members.append(member)
                 case .many: return nil
                 }

@@ -20,6 +20,9 @@ package final class ServedZone: Sendable {
         var isConsul = false
         /// False when the zone's file cannot be read: nobody knows what it has besides registrations.
         var isKnown = true
+
+        /// Whether the zone can have names that neither its file nor the tree has.
+        var hasOtherNames: Bool { !isKnown || isConsul || ReverseName.mayEnclose(apex) }
     }
 
     /// The records of one name and type.
@@ -111,11 +114,12 @@ package final class ServedZone: Sendable {
 
     /// Notes at names what readers must know before they say that another one does not exist.
     private func markNames(_ table: NameTable) {
+        let hasOtherNames = authority.hasOtherNames
         names.forEach { node in
             if node.isWildcard {
                 table.find(Array(node.name[2...]), in: names.slots)?.set(flag: NameNode.Flag.hasWildcard)
             }
-            if !authority.isKnown || authority.isConsul { node.set(flag: NameNode.Flag.unknown) }
+            if hasOtherNames { node.set(flag: NameNode.Flag.unknown) }
             guard hasCuts else { return }
             let place = FileName(zone: self, node: node)
             // Also a DNAME's own name, since those below it are looked for from here.

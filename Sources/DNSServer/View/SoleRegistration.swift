@@ -46,8 +46,9 @@ extension SoleRegistration {
         address = member.address
         port = member.port
         priority = UInt16(truncatingIfNeeded: defaults.priority(Int(member.priority)))
-        let weight = Resolver.weight(Int(member.weight))
-        self.weight = UInt16(truncatingIfNeeded: Resolver.share(of: weight, among: weight))
+        var weights = SRVWeights()
+        weights.add(Int(member.weight), isExplicit: member.hasExplicitWeight)
+        weight = weights.served(Int(member.weight))
         ttl = defaults.ttl(member.ttl, member.deadlineSlot)
         deadlineSlot = member.deadlineSlot
         self.nameLength = nameLength
@@ -117,7 +118,7 @@ extension ViewTree {
         while address != 0, !AnswerBlock(block: RawBlock(address: address)).isSole {
             address = AnswerBlock(block: RawBlock(address: address)).next
         }
-        guard address != 0, members(of: index) == 1, let member = PlainMember(entry, at: index, isNear: true) else {
+        guard address != 0, members(of: index) == 1, let member = PlainMember(entry, at: index) else {
             return nil
         }
         let before = AnswerBlock(block: RawBlock(address: address))

@@ -19,8 +19,10 @@ struct ViewState {
     private var asked = AskedNames.Use()
     /// Removals that are done in parts; each belongs to a writer that waits for them.
     private var postponed: [ArraySlice<Change>] = []
+    private let clock: RegistryClock
 
-    init(names: EntryNames, zones: ZoneTable, tree: ViewTree) {
+    init(names: EntryNames, zones: ZoneTable, tree: ViewTree, clock: RegistryClock) {
+        self.clock = clock
         self.names = names
         self.zones = zones
         self.tree = tree
@@ -87,6 +89,7 @@ struct ViewState {
         let partCount = (changes.count + Self.namesAtOnce - 1) / Self.namesAtOnce
         let parts = AheadParts(count: partCount) { number in
             var part: [(entry: Entry, name: NewName)] = []
+            var reservations: [Reservation: UInt32] = [:]
             let changes = changes.span
             let start = number * Self.namesAtOnce
             let end = Swift.min(start + Self.namesAtOnce, changes.count)
@@ -94,11 +97,16 @@ struct ViewState {
             for index in start..<end {
                 guard let entry = changes[index].current else { continue }
                 for name in names.names(of: entry) { part.append((entry, made.make(name))) }
+                for reservation in names.reservations(of: entry) { reservations[reservation, default: 0] += 1 }
             }
-            return part
+            return (part, reservations)
         }
         var hasRoom = false
-        for part in parts {
+        for (part, reservations) in parts {
+            for (reservation, count) in reservations {
+                let changed = tree.reserved.hold(reservation, count: count)
+                _ = tree.reservationsDidChange(changed)
+            }
             if !hasRoom { tree.reserve(part.count * partCount) }
             hasRoom = true
             let names = part.span
@@ -127,7 +135,27 @@ struct ViewState {
             }
             if let address = named.addressAfter { reverse.change(address) { $0.insert(current) } }
         }
-        return !named.before.isEmpty || !named.after.isEmpty || named.addressBefore != nil || named.addressAfter != nil
+        return updateReservations(named) || !named.before.isEmpty || !named.after.isEmpty
+            || named.addressBefore != nil || named.addressAfter != nil
+    }
+
+    /// Returns whether any response changes.
+    private mutating func updateReservations(_ named: NamedChange) -> Bool {
+        guard named.reserved != named.released else { return false }
+        let now = clock.monotonicMilliseconds
+        var changed: [[UInt8]] = []
+        for reservation in named.reserved { changed += tree.reserved.hold(reservation) }
+        for reservation in named.released { changed += tree.reserved.release(reservation, now: now) }
+        return tree.reservationsDidChange(changed)
+    }
+
+    /// Releases some of the names whose retention has expired.
+    ///
+    /// - Returns: whether any response changes; nil if nothing was due.
+    mutating func expireSomeReservations(now: Int64) -> Bool? {
+        guard let names = tree.reserved.expire(now: now, count: Self.removalsAtOnce) else { return nil }
+        tree.upcomingChange = changes &+ 1
+        return tree.reservationsDidChange(names)
     }
 
     /// The entry object is another one, what the DNS says at its names is the same unless the lease is. Answers that

@@ -25,6 +25,8 @@ extension ViewTree {
         var isWhole = true
         /// Large sets are looked at anew after a moment, whole or not.
         var isLarge = false
+        /// Whether changes outside the name's subtree can change the result.
+        var dependsOnOthers = false
     }
 
     /// The place of a node; nil when it has gone.
@@ -36,31 +38,53 @@ extension ViewTree {
 
     func hasMembers(_ node: NameNode) -> Bool { index(of: node).map { members(of: $0) > 0 } ?? false }
 
-    /// How many registrations a node and those below it have.
-    func memberCount(of node: NameNode) -> Int { index(of: node).map { members(of: $0) } ?? 0 }
+    /// The number of registrations that a name returns.
+    func memberCount(of node: NameNode) -> Int { scope(of: node).map { memberCount(in: $0) } ?? 0 }
+
+    /// Whether any registration below a name has an explicit SRV weight.
+    func hasExplicitWeights(below node: NameNode) -> Bool {
+        scope(of: node).map { counts(below: $0.top).weighted > 0 } ?? false
+    }
 
     /// Whether nothing at a node and below has changed since the view had a count of changes.
     func isUnchanged(_ node: NameNode, since count: UInt64) -> Bool {
         index(of: node).map { self[$0].changed <= count } ?? false
     }
 
-    /// The registrations at and below a node, each with the name where it is. Nil: the name has gone.
+    /// The registrations in the scope of a name, each with the name where it is. Nil if the name has been removed.
     ///
-    /// Of a large set, or one that is spread over very many names, this is a part; the next one begins behind it.
+    /// For a large set, or one that is spread over very many names, this is a sample; the next one continues after it.
     mutating func members(below node: NameNode) -> Part<Found>? {
-        // Another one may have its name by now.
-        guard let top = index(of: node) ?? index(of: node.name) else { return nil }
-        let total = members(of: top)
-        var part = Part<Found>(isLarge: total > Self.wholeMembersMax)
-        let start = cursor(of: top) == Self.none ? top : cursor(of: top)
+        // Another node may have the name by now.
+        guard let scope = scope(of: node) ?? table.find(node.name).flatMap({ self.scope(of: $0) }) else { return nil }
+        return members(in: scope)
+    }
+
+    /// The registrations below a name that its scope hides, or a sample of them, and the kind of their exclusion.
+    mutating func hiddenMembers(below node: NameNode) -> (members: [Found], hidden: Hidden) {
+        guard let index = index(of: node) else { return ([], .nothing) }
+        let hidden = scope(of: node, at: index).hidden
+        guard hidden != .nothing else { return ([], hidden) }
+        let all = members(in: Scope(top: index)).elements
+        return (all.filter { hidden.includes(entryNames.role(of: $0.entry, at: $0.name.name)) }, hidden)
+    }
+
+    private mutating func members(in scope: Scope) -> Part<Found> {
+        let (top, hidden) = (scope.top, scope.hidden)
+        let total = memberCount(in: scope)
+        var part = Part<Found>(isLarge: total > Self.wholeMembersMax, dependsOnOthers: scope.dependsOnOthers)
+        guard total > 0 else { return part }
+        var start = cursor(of: top) == Self.none ? top : cursor(of: top)
+        // The walk ends when it is back at the start, so it must not start in a subtree that it skips.
+        while start != top, hidesAll(below: parent(of: start), hidden) { start = parent(of: start) }
         var at = start
         // A message may hold less than all of a set, too: then the next one begins a quarter further on.
         var next = start
         // A name without members costs a step too, so steps are bounded as well as members.
         let last = steps + Self.namesAtOnce
         repeat {
-            append(at, to: &part.elements)
-            at = successor(of: at, below: top) ?? top
+            append(at, hiding: hidden, to: &part.elements)
+            at = successor(of: at, below: top, skippingChildren: hidesAll(below: at, hidden)) ?? top
             if next == start, part.elements.count > total / 4 { next = at }
         } while part.elements.count < Self.sampleMembers && at != start && steps < last
         part.isWhole = at == start
@@ -68,22 +92,20 @@ extension ViewTree {
         return part
     }
 
-    private mutating func append(_ index: Index, to found: inout [Found]) {
+    private mutating func append(_ index: Index, hiding hidden: Hidden, to found: inout [Found]) {
         steps += 1
         guard let name = self[index].published else { return }
-        for entry in self[index].leaf.entries { found.append(Found(entry: entry, name: name)) }
-    }
-
-    /// The registration at a node that has one alone, and none below.
-    func onlyEntry(at node: NameNode) -> Entry? {
-        guard let index = index(of: node), members(of: index) == 1, case .one(let entry) = self[index].leaf else {
-            return nil
+        for entry in self[index].leaf.entries
+        where hidden == .nothing || !hidden.includes(entryNames.role(of: entry, at: name.name)) {
+            found.append(Found(entry: entry, name: name))
         }
-        return entry
     }
 
-    /// The name that a node bears, whatever name has led to it.
-    func ownName(of node: NameNode) -> [UInt8]? { index(of: node).map { name(of: $0) } }
+    /// Whether a name returns anything other than its whole subtree.
+    func isRestricted(_ node: NameNode) -> Bool { scope(of: node).map { $0.hidden != .nothing } ?? false }
+
+    /// The name in the tree of the subtree that a name returns.
+    func ownName(of node: NameNode) -> [UInt8]? { scope(of: node).map { name(of: $0.top) } }
 
     func isLeaf(_ node: NameNode) -> Bool { index(of: node).map { firstChild(of: $0) == Self.none } ?? false }
 

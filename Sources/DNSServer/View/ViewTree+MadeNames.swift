@@ -14,7 +14,7 @@ extension ViewTree {
     }
 
     struct Claimant {
-        /// 0: the labels of the original names. 1: a host name made from those. 2: no letters of other scripts.
+        /// See `MadeNames.claimed(by:)`.
         let rank: UInt8
         let index: Index
     }
@@ -34,28 +34,17 @@ extension ViewTree {
     /// Claims the names that are made from a node's own.
     mutating func claimNames(of index: Index) {
         let name = name(of: index)
-        for (rank, made) in claimed(by: name) { claim(made, Claimant(rank: rank, index: index)) }
+        for (rank, made) in self.made.claimed(by: name) { claim(made, Claimant(rank: rank, index: index)) }
         keepHostName(of: index, name)
     }
 
     /// Gives up all that `claimNames` claimed.
     mutating func releaseNames(of index: Index) {
         let name = name(of: index)
-        for (rank, made) in claimed(by: name) { release(made, Claimant(rank: rank, index: index)) }
+        for (rank, made) in self.made.claimed(by: name) { release(made, Claimant(rank: rank, index: index)) }
         guard hasSpare(index), let spare = made.spare(name) else { return }
         release(spare, Claimant(rank: 0, index: index))
         setSpare(of: index, false)
-    }
-
-    private func claimed(by name: [UInt8]) -> [(rank: UInt8, name: [UInt8])] {
-        let plain = made.plain(name)
-        let host = made.host(name)
-        var claimed: [(rank: UInt8, name: [UInt8])] = []
-        if let plain, plain != name { claimed.append((0, plain)) }
-        if let host, host != name, host != plain { claimed.append((1, host)) }
-        if let ascii = made.ascii(name), ascii != plain, ascii != host { claimed.append((2, ascii)) }
-        // `b.skydns.local` may be another tenant's domain, and `B` a service in `skydns.local`.
-        return claimed.filter { made.domains.areOfOne($0.name, name) }
     }
 
     /// What SRV and PTR records call a node must lead there: without the host name of its own it has a spare one, and

@@ -68,6 +68,7 @@ struct ViewTree {
         var cursor = ViewTree.none
         /// Registrations below this name, without those at it.
         var below: UInt32 = 0
+        var counts = MemberCounts()
         /// Whether it claims a spare host name.
         var hasSpare = false
         /// Names in the table that lead here, besides its own.
@@ -92,14 +93,19 @@ struct ViewTree {
     var known = KnownMembers()
     /// Made names, and who would have them.
     var claims: [[UInt8]: Claim] = [:]
-    /// The same names for readers.
+    var reserved: ReservedNames
+    let entryNames: EntryNames
+    /// The names, for readers.
     let names: RegisteredNames
     let epochs: Epochs
     /// Those of the configuration with which the zones were made.
     var defaults: RecordDefaults
 
-    init(domains: Domains, table: NameTable, epochs: Epochs, defaults: RecordDefaults) {
+    init(entryNames: EntryNames, table: NameTable, epochs: Epochs, defaults: RecordDefaults) {
+        let domains = entryNames.domains
+        self.entryNames = entryNames
         self.defaults = defaults
+        reserved = ReservedNames(made: MadeNames(domains: domains))
         names = RegisteredNames(table: table, made: MadeNames(domains: domains))
         self.epochs = epochs
         retired = RetiredBlocks(table.answers)
@@ -137,6 +143,9 @@ struct ViewTree {
         let node = nodes[Int(index)]
         return node.leaf.count + (node.branch == Self.none ? 0 : Int(branches[Int(node.branch)].below))
     }
+
+    /// Counts the entries below a name, without those at it.
+    func counts(below index: Index) -> MemberCounts { branch(of: index)?.counts ?? MemberCounts() }
 
     func firstChild(of index: Index) -> Index { branch(of: index)?.firstChild ?? Self.none }
 
@@ -203,7 +212,7 @@ struct ViewTree {
         changeBranch(of: parent) { $0.firstChild = index }
         table.insert(published, name.hash, &retired, epochs)
         if !claims.isEmpty { settle(published.name, isBorne: true) }
-        if name.kind == .other { claimNames(of: index) }
+        if name.kind != .host { claimNames(of: index) }
         return index
     }
 
@@ -222,7 +231,7 @@ struct ViewTree {
         {
             moveCursors(from: index)
             let name = published.name
-            if made.kind(of: name) == .other { releaseNames(of: index) }
+            if made.kind(of: name) != .host { releaseNames(of: index) }
             if !claims.isEmpty { settle(name, isBorne: false) }
             published.dropAnswers(&retired, epochs)
             table.remove(published)
@@ -256,28 +265,28 @@ struct ViewTree {
 
     mutating func insert(_ entry: Entry, at name: NewName) {
         let index = ensure(name)
-        let isFirst = nodes[Int(index)].leaf.isEmpty
+        let counts = entryNames.counts(of: entry, at: name.name)
         nodes[Int(index)].leaf.insert(entry)
-        walkUp(index) { $0.below &+= 1 }
-        // SkyDNS does not find a directory whose name has capitals; what is registered there is a target all the same.
-        if isFirst, name.kind == .capitals { claimNames(of: index) }
+        walkUp(index) {
+            $0.below &+= 1
+            $0.counts.add(counts)
+        }
         assert(isSound(from: index))
     }
 
     mutating func remove(_ entry: Entry, at name: [UInt8]) {
         guard let index = bearer(of: name), nodes[Int(index)].leaf.remove(entry) else { return }
-        walkUp(index) { $0.below &-= 1 }
+        let counts = entryNames.counts(of: entry, at: name)
+        walkUp(index) {
+            $0.below &-= 1
+            $0.counts.subtract(counts)
+        }
         if nodes[Int(index)].leaf.isEmpty { emptied.append(index) }
     }
 
     /// Removes the names that hold nothing any more, once all changes are made that belong together. Readers of the
     /// table do not wait for them: they must find a service all the time whose instances others replace.
     mutating func removeEmptied() {
-        // First all give up what they have claimed: with one of them the name above it may go.
-        for index in emptied {
-            guard let published = nodes[Int(index)].published, nodes[Int(index)].leaf.isEmpty else { continue }
-            if made.kind(of: published.name) == .capitals { releaseNames(of: index) }
-        }
         for place in emptied.indices { emptied[place] = prune(emptied[place]) }
         assert(emptied.allSatisfy { self[$0].published == nil || isSound(from: $0) })
         emptied.removeAll(keepingCapacity: true)
@@ -287,8 +296,18 @@ struct ViewTree {
     mutating func replace(_ previous: Entry, by current: Entry, at name: [UInt8], keepsAnswers: Bool) {
         guard let index = bearer(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
-        if !keepsAnswers { walkUp(index, renewed: renewedAnswer(at: index, current)) }
+        guard !keepsAnswers else { return }
+        let (before, after) = (entryNames.counts(of: previous, at: name), entryNames.counts(of: current, at: name))
+        let renewed = renewedAnswer(at: index, current)
+        guard before != after else { return walkUp(index, renewed: renewed) }
+        walkUp(index, renewed: renewed) {
+            $0.counts.subtract(before)
+            $0.counts.add(after)
+        }
     }
+
+    /// Invalidates the responses for a name and for the names above it.
+    mutating func dropAnswers(from index: Index) { walkUp(index) }
 
     /// Drops the composed answers of a node and its ancestors, and changes the latter.
     ///
@@ -345,8 +364,8 @@ struct ViewTree {
     // MARK: walking
 
     /// The next node in pre-order below `top`, nil at the end.
-    func successor(of index: Index, below top: Index) -> Index? {
-        let child = firstChild(of: index)
+    func successor(of index: Index, below top: Index, skippingChildren: Bool = false) -> Index? {
+        let child = skippingChildren ? Self.none : firstChild(of: index)
         if child != Self.none { return child }
         var at = index
         while at != top && at != Self.none {
@@ -374,12 +393,16 @@ extension ViewTree {
             if places.contains(index) { faults.append("place \(place) is free and live") }
             if let fault = fault(at: index) { faults.append(fault) }
             var members = node.leaf.count
+            var counts = MemberCounts()
             var child = firstChild(of: index)
             var steps = 0
             while child != Self.none, steps <= nodes.count {
                 members += self.members(of: child)
+                counts.add(self.counts(below: child))
+                for entry in self[child].leaf.entries { counts.add(entryNames.counts(of: entry, at: name(of: child))) }
                 (child, steps) = (nodes[Int(child)].next, steps + 1)
             }
+            if counts != self.counts(below: index) { faults.append("node \(place) has wrong member counts") }
             if members != self.members(of: index) {
                 faults.append("place \(place) has \(members) members, not \(self.members(of: index))")
             }

@@ -28,7 +28,7 @@ struct ZoneReader {
             reader.block.store(zone.template.block.address, at: place)
             reader.block.store(zone.names.slots.address, at: place + 8)
             reader.block.store(stamps[number], at: place + 16)
-            let saysMore = zone.names.count > 1 || zone.hasCuts || !zone.authority.isKnown
+            let saysMore = zone.names.count > 1 || zone.hasCuts || zone.authority.hasOtherNames
             reader.block.store(UInt32(saysMore ? 1 : 0), at: place + 20)
         }
         return reader

@@ -45,6 +45,14 @@ enum ServerMetrics {
                 "Registrations of larger services as they were in the last answer, so that the next one is quick.",
                 dns.view.counts.known),
             gauge(
+                "regdns_dns_retained_names",
+                "Names of services and Kubernetes namespaces that stay reserved after their last instance is gone.",
+                dns.view.retainedNames.count),
+            counter(
+                "regdns_dns_retained_name_evictions_total",
+                "Reserved names that were released in less than an hour because their namespace had too many.",
+                dns.view.retainedNames.evictions),
+            gauge(
                 "regdns_dns_answer_bytes",
                 "Memory of the DNS answers that are kept until their names change, in bytes.",
                 dns.view.answerMemory.octets),

@@ -62,7 +62,7 @@ KEYS = {
 QUESTIONS = [
     ("web." + D, "A", ["instance of the service", "status is OUT_OF_SERVICE", "IPv6 address", "endpoint value"]),
     ("web." + D, "AAAA", ["web/web-5 answers"]),
-    ("web." + D, "SRV", ["priority 20, so that", "weight", "its 10 of", "server's default"]),
+    ("web." + D, "SRV", ["priority 20, so that", "weight", "weight 10 (as registered", "server's default"]),
     ("web." + D, "TXT", ["has no text", "exists and has no TXT records"]),
     ("web." + D, "ANY", ["web/web-1"]),
     ("WEB." + D, "A", ["web/web-1"]),

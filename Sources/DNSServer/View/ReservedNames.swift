@@ -1,0 +1,126 @@
+/// Tracks which names are reserved: by registered instances, and for an hour after the last of them is removed.
+///
+/// The caller passes the time, in monotonic milliseconds.
+struct ReservedNames {
+    /// How long a name stays reserved without instances, in milliseconds.
+    static let retention: Int64 = 3_600_000
+    /// The default limit on names without instances, per tenant. At the limit the oldest is released early.
+    static let retainedMax = 65_536
+
+    private struct Retained {
+        let reservation: Reservation
+        let expiry: Int64
+        /// Distinguishes it from earlier items for the same name that are still in the queue.
+        let serial: UInt64
+    }
+
+    /// One tenant's names without instances.
+    private struct Queue {
+        /// Oldest first. An item is obsolete unless `serials` has its serial.
+        var items: ArraySlice<Retained> = []
+        var serials: [Int: UInt64] = [:]
+
+        func isCurrent(_ item: Retained) -> Bool { serials[item.reservation.id] == item.serial }
+
+        /// Removes the oldest item, and returns its reservation unless the item is obsolete.
+        mutating func popFirst() -> Reservation? {
+            guard let item = items.popFirst() else { return nil }
+            if items.isEmpty { items = [] }
+            guard isCurrent(item) else { return nil }
+            serials[item.reservation.id] = nil
+            return item.reservation
+        }
+
+        /// Drops obsolete items once they are the majority, so that a flapping service cannot grow the queue.
+        mutating func compact() {
+            if items.count > 2 * serials.count + 64 { items = items.filter(isCurrent)[...] }
+        }
+    }
+
+    private let made: MadeNames
+    private let limit: Int
+    /// The number of entries that hold each reservation, by its ID; 0 while it is retained.
+    private var holders: [Int: UInt32] = [:]
+    /// The names derived from reserved names (`redis` from `REDIS`), each with the number of those.
+    private var derived: [Int: UInt32] = [:]
+    /// By tenant number.
+    private var queues: [Queue]
+    private var lastSerial: UInt64 = 0
+    /// Names that were released early because of the limit.
+    private(set) var evictions = 0
+
+    init(made: MadeNames, limit: Int = retainedMax) {
+        self.made = made
+        self.limit = limit
+        queues = made.domains.tenants.map { _ in Queue() }
+    }
+
+    /// Names that are reserved although they have no instances.
+    var retainedCount: Int { queues.reduce(0) { $0 + $1.serials.count } }
+
+    /// Whether exactly this name is reserved.
+    func contains(_ reservation: Reservation) -> Bool { holders[reservation.id] != nil }
+
+    /// Whether this name is reserved, or is derived from a reserved name.
+    func covers(_ reservation: Reservation) -> Bool { contains(reservation) || derived[reservation.id] != nil }
+
+    /// Adds `count` holders. Returns the names that were not reserved before.
+    mutating func hold(_ reservation: Reservation, count: UInt32 = 1) -> [[UInt8]] {
+        let before = holders[reservation.id]
+        holders[reservation.id] = (before ?? 0) &+ count
+        if before == 0 { queues[tenant(of: reservation)].serials[reservation.id] = nil }
+        guard before == nil else { return [] }
+        let others = derivedNames(of: reservation)
+        for other in others { derived[other.id, default: 0] += 1 }
+        return [reservation.name] + others.map(\.name)
+    }
+
+    /// Removes a holder; after the last one the name is retained. Returns the names that were evicted for it.
+    mutating func release(_ reservation: Reservation, now: () -> Int64) -> [[UInt8]] {
+        guard let before = holders[reservation.id], before > 0 else { return [] }
+        holders[reservation.id] = before - 1
+        guard before == 1 else { return [] }
+        let tenant = tenant(of: reservation)
+        lastSerial += 1
+        queues[tenant].serials[reservation.id] = lastSerial
+        queues[tenant].items.append(
+            Retained(reservation: reservation, expiry: now() + Self.retention, serial: lastSerial))
+        queues[tenant].compact()
+        var names: [[UInt8]] = []
+        while queues[tenant].serials.count > limit {
+            guard let oldest = queues[tenant].popFirst() else { continue }
+            evictions += 1
+            names += forget(oldest)
+        }
+        return names
+    }
+
+    /// Releases up to `count` names whose retention has expired, and returns them; nil if nothing was due.
+    mutating func expire(now: Int64, count: Int) -> [[UInt8]]? {
+        guard let tenant = queues.firstIndex(where: { $0.items.first.map { $0.expiry <= now } ?? false }) else {
+            return nil
+        }
+        var names: [[UInt8]] = []
+        for _ in 0..<count {
+            guard let expiry = queues[tenant].items.first?.expiry, expiry <= now else { break }
+            if let expired = queues[tenant].popFirst() { names += forget(expired) }
+        }
+        return names
+    }
+
+    private mutating func forget(_ reservation: Reservation) -> [[UInt8]] {
+        holders[reservation.id] = nil
+        let others = derivedNames(of: reservation)
+        for other in others { derived[other.id] = derived[other.id].flatMap { $0 > 1 ? $0 - 1 : nil } }
+        return [reservation.name] + others.map(\.name)
+    }
+
+    private func derivedNames(of reservation: Reservation) -> [Reservation] {
+        guard made.kind(of: reservation.name) != .host else { return [] }
+        return made.claimed(by: reservation.name).map { Reservation(reservation.kind, $0.name) }
+    }
+
+    private func tenant(of reservation: Reservation) -> Int {
+        made.domains.owner(of: reservation.name) ?? Domains.defaultTenant
+    }
+}

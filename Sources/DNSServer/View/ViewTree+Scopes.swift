@@ -1,0 +1,90 @@
+import RegistryStore
+
+/// Services, Kubernetes namespaces and tags share one name space. This decides which of them a name means: a service
+/// wins over a Kubernetes namespace, and both win over a tag. Names further down are not affected, and neither are the
+/// etcd keys in a name's subtree.
+extension ViewTree {
+    /// The entries that a name returns.
+    struct Scope: Sendable {
+        /// The root of their subtree. It is another node than the name's own if a tag has the exact spelling of a name
+        /// that is derived from a service's: the tag `redis` and the service `REDIS`.
+        let top: Index
+        var hidden = Hidden.nothing
+        /// Whether changes outside the name's own subtree can change the result.
+        var dependsOnOthers = false
+    }
+
+    /// The entries of a subtree that a name does not return.
+    enum Hidden: Sendable {
+        case nothing
+        case tags
+        case tagsAndNamespaces
+        /// The name is only derived from the subtree's, and a service without healthy instances has reserved it.
+        case everything
+
+        func includes(_ role: NameRole) -> Bool {
+            switch self {
+            case .nothing: false
+            case .tags: role == .tag
+            case .tagsAndNamespaces: role != .own
+            case .everything: true
+            }
+        }
+    }
+
+    /// - Parameter index: the index that `node` leads to.
+    func scope(of node: NameNode, at index: Index) -> Scope {
+        let counts = counts(below: index)
+        guard counts.qualified > 0 || node.isGiven else { return Scope(top: index) }
+        let name = node.name
+        let isExact = reserved.contains(Reservation(.service, name))
+        if isExact, node.isGiven { return Scope(top: index, hidden: .everything) }
+        guard counts.qualified > 0 else { return Scope(top: index) }
+        let names = node.isGiven ? [name, self.name(of: index)] : [name]
+        if names.contains(where: { reserved.covers(Reservation(.service, $0)) }) {
+            let own = Scope(top: index, hidden: .tagsAndNamespaces)
+            if isExact || memberCount(in: own) > 0 { return own }
+            let claimants = (claims[name]?.claimants ?? []).lazy.map { Scope(top: $0.index, hidden: own.hidden) }
+            var scope = claimants.first { memberCount(in: $0) > 0 } ?? own
+            scope.dependsOnOthers = true
+            return scope
+        }
+        // `ID.SERVICE` can be spelled like `SERVICE.TAG`, and an SRV target must resolve to its instance alone.
+        let isTaken =
+            names.contains { reserved.covers(Reservation(.namespace, $0)) }
+            || self[index].leaf.entries.contains { $0.instance != nil }
+        return Scope(top: index, hidden: isTaken && counts.tagged > 0 ? .tags : .nothing)
+    }
+
+    /// Nil if the name has been removed.
+    func scope(of node: NameNode) -> Scope? { index(of: node).map { scope(of: node, at: $0) } }
+
+    /// The number of entries in a scope.
+    func memberCount(in scope: Scope) -> Int {
+        let total = members(of: scope.top)
+        switch scope.hidden {
+        case .nothing: return total
+        case .tags: return total - Int(counts(below: scope.top).tagged)
+        case .tagsAndNamespaces: return total - counts(below: scope.top).qualified
+        case .everything: return 0
+        }
+    }
+
+    /// Whether all entries below a node are hidden, so that a walk can skip its children.
+    func hidesAll(below index: Index, _ hidden: Hidden) -> Bool {
+        hidden != .nothing && memberCount(in: Scope(top: index, hidden: hidden)) <= self[index].leaf.count
+    }
+
+    /// Invalidates the responses for names that have become reserved or free. Returns whether any is affected.
+    mutating func reservationsDidChange(_ names: [[UInt8]]) -> Bool {
+        var isVisible = false
+        for name in names {
+            guard let node = table.find(name), node.isGiven || counts(below: node.number).qualified > 0 else {
+                continue
+            }
+            dropAnswers(from: node.number)
+            isVisible = true
+        }
+        return isVisible
+    }
+}
