@@ -396,7 +396,7 @@ let package = Package(
             name: "RegdnsTests",
             dependencies: [
                 "JSON", "regdns", "Catalogs", "Consul", "Cryptography", "DNSClient", "DNSWire", "EtcdAPI", "EtcdStore",
-                "Eureka", "HTTPAdmin", "Dashboard",
+                "Eureka", "GRPC", "HTTPAdmin", "Dashboard",
                 "HTTPClient", "HTTPServer", "Memberlist", "Publishing", "RESP", "RegdnsTestKit", "RegistryStore",
                 "RegistryClient", "Replication",
                 "Tokens",

@@ -72,7 +72,9 @@ package struct DashboardDoor: Sendable {
             let operation = Operation("Dashboard", access: .tenant, manners: manners) { (invocation) throws(APIError) in
                 try await handle(Visit(invocation, looksAtTokens: looksAtTokens))
             }
-            routes.add(method, place.rawValue, operation.alsoForOperators)
+            // These two pages show why the node is not ready.
+            let isOperational = place == .cluster || place == .sources
+            routes.add(method, place.rawValue, (isOperational ? operation.operational : operation).alsoForOperators)
         }
         add(.get, .services) { visit throws(APIError) in try await services(visit) }
         add(.get, .service) { visit throws(APIError) in try await service(visit) }

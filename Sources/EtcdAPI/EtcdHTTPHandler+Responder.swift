@@ -39,6 +39,9 @@ extension EtcdHTTPHandler: HTTPResponder {
         case .hosts: answer = .refusal(400, "400 Bad Request: too many Host headers")
         case .malformed: answer = .badRequest
         case .expectation: answer = .refusal(417, "417 Expectation Failed")
+        case .unsupportedTransferCoding: answer = .refusal(501, "Unsupported transfer encoding")
+        case .crossOrigin(let origin): answer = Self.rejection(.crossOrigin(origin))
+        case .foreignHost(let host): answer = Self.rejection(.foreignHost(host))
         case .headTooLong: answer = .refusal(431, "431 Request Header Fields Too Large")
         case .bodyTooLong(let bound): answer = Self.refusal(.tooLarge, "body: more than \(bound) bytes")
         case .noMemory:
@@ -49,6 +52,23 @@ extension EtcdHTTPHandler: HTTPResponder {
         default: return nil
         }
         return answer.reply.answer
+    }
+
+    /// Whether only operators may make this request, judged by the decoded and normalized path that the handler uses.
+    package static func needsOperator(_ call: HTTPCall) -> Bool {
+        guard let path = RequestTarget(call.target)?.cleanPath, case .operators = EtcdNeed(path: path) else {
+            return false
+        }
+        return true
+    }
+
+    /// An error in etcd's `{"message":…}` format, without CORS headers.
+    private static func rejection(_ error: APIError) -> EtcdAnswer {
+        var json = GoJSON()
+        json.raw("{\"message\":")
+        json.string("\(error.message): \(error.detail)")
+        json.raw("}")
+        return EtcdAnswer(status: error.status.code, contentType: .json, body: json.bytes, isEtcds: false)
     }
 
     private static func refusal(_ code: V2Error.Code, _ cause: String) -> EtcdAnswer {

@@ -25,6 +25,8 @@ package struct EtcdHTTPHandler: Sendable {
     let v3: EtcdV3?
     private let gateway: V3Gateway
     private let isServing: @Sendable () -> Bool
+    /// Requests for keys get 503 until this is complete.
+    let initialLoad: InitialLoad
     /// The server's metrics as Prometheus text; nil when nobody writes it.
     private let metricsPage: @Sendable () -> [UInt8]?
     /// What v2 shows beside the keys of `keyspace`; nil when that has all.
@@ -42,13 +44,14 @@ package struct EtcdHTTPHandler: Sendable {
     ///   - wide: all keys, where `keyspace` has a part of them.
     ///   - advertised: URLs that clients are told to call; without any they follow from where they have called.
     ///   - etcdAddresses: where the etcd port listens, for clients that come in by another listener; may be empty.
+    ///   - initialLoad: whether the node has loaded the keys.
     ///   - isServing: what `/health` says.
     ///   - metricsPage: the server's metrics as Prometheus text; nil when nobody writes it.
     ///   - gate: who calls on the etcd port act for; nil: everybody may do everything.
     package init(
         keyspace: Keyspace, v3: EtcdV3? = nil, proxy: GRPCRoutes? = nil, othersKeys: KeyRange? = nil,
         wide: WideKeyspace? = nil, advertised: [String] = [],
-        etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] },
+        etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] }, initialLoad: InitialLoad = .complete,
         isServing: @escaping @Sendable () -> Bool = { true }, metricsPage: @escaping @Sendable () -> [UInt8]? = { nil },
         gate: (any EtcdGate)? = nil
     ) {
@@ -77,6 +80,7 @@ package struct EtcdHTTPHandler: Sendable {
         gateway = V3Gateway(routes)
         self.wide = wide
         self.isServing = isServing
+        self.initialLoad = initialLoad
         self.metricsPage = metricsPage
     }
 
@@ -95,6 +99,7 @@ package struct EtcdHTTPHandler: Sendable {
         doors = nil
         wide = nil
         isServing = other.isServing
+        initialLoad = other.initialLoad
         metricsPage = other.metricsPage
     }
 
@@ -157,6 +162,7 @@ package struct EtcdHTTPHandler: Sendable {
         if clean.starts(with: Self.keysPath) {
             let rest = clean[Self.keysPath.count...]
             guard rest.isEmpty || rest.first == UInt8(ascii: "/") else { return .now(.notFound) }
+            guard initialLoad.isComplete else { return .now(StartupGate.v2Response) }
             let key = Array(rest.last == UInt8(ascii: "/") ? rest.dropLast() : rest)
             let request = KeysRequest(
                 keyspace: keyspace, comparisons: v3?.context.comparisons ?? .lone, metrics: metrics, method: method,
@@ -167,6 +173,7 @@ package struct EtcdHTTPHandler: Sendable {
         }
         let path = String(decoding: clean, as: UTF8.self)
         if V3Gateway.serves(clean) {
+            if !initialLoad.isComplete, let response = gateway.responseWhileLoading(path) { return .now(response) }
             let metadata = call.headers[.authorization].map { [("authorization", $0)] } ?? []
             return gateway.answer(path, method: method, body: call.body, metadata: metadata, arrival: arrival)
         }
@@ -204,7 +211,7 @@ package struct EtcdHTTPHandler: Sendable {
             return EtcdAnswer(status: 200, contentType: .json, body: Array(json.utf8))
         case "/health":
             guard method == "GET" else { return .methodNotAllowed("GET") }
-            let healthy = isServing()
+            let healthy = isServing() && initialLoad.isComplete
             return EtcdAnswer(
                 status: healthy ? 200 : 503, contentType: .text, body: Array("{\"health\":\"\(healthy)\"}".utf8))
         default:
@@ -267,7 +274,7 @@ struct EtcdAnswer: Sendable {
         return EtcdReply(status: HTTPStatus(status), headers: headers, body: events.map { .events($0) } ?? .bytes(body))
     }
 
-    /// What etcd says to browsers of other origins (CORS).
+    /// etcd's CORS headers. The listener rejects cross-origin requests, or narrows these to the allowed origin.
     private static let allowingAll: HTTPFields = [
         .accessControlAllowHeaders: "accept, content-type, authorization",
         .accessControlAllowMethods: "POST, GET, OPTIONS, PUT, DELETE", .accessControlAllowOrigin: "*",

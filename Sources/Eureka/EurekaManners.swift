@@ -28,7 +28,8 @@ struct NetflixManners: DoorManners {
     }
 
     func takes(contentType: String?) -> Bool {
-        let type = contentType?.lowercased() ?? ""
+        // Parameters do not count: any web page may post `text/plain;x=json` without a preflight.
+        let type = (contentType ?? "").prefix { $0 != ";" }.lowercased()
         return type.contains("json") || type.contains("xml")
     }
 

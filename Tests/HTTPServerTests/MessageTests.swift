@@ -112,7 +112,8 @@ struct TextTests {
     @Test(
         arguments: [
             (nil, Credentials.none), ("", .none), ("  ", .none), ("Bearer x", .token("x")),
-            ("bearer x", .token("x")), ("BEARER x", .malformed), ("Bearer", .malformed), ("Bearer ", .malformed),
+            ("bearer x", .token("x")), ("BEARER x", .token("x")), ("Bearer  x", .token("x")),
+            ("Bearer", .malformed), ("Bearer ", .malformed),
             ("Basic x", .malformed), ("Bearer a b", .token("a b")), ("x", .malformed),
         ] as [(String?, Credentials)])
     func bearer(field: String?, token: Credentials) {

@@ -30,6 +30,7 @@ struct RequestReaderTests {
             switch error {
             case .malformed: found.append("malformed")
             case .tooLong: found.append("too long")
+            case .unsupportedTransferCoding: found.append("unsupported")
             }
         }
         return found
@@ -74,6 +75,46 @@ struct RequestReaderTests {
     ])
     func noChunks(text: String) {
         #expect(read("PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n" + text) == ["malformed"])
+    }
+
+    @Test(arguments: [
+        ("1.0", "chunked", "malformed"), ("1.1", "chunked, chunked", "malformed"), ("1.1", ", chunked", "malformed"),
+        ("1.1", "chunked\r\nTransfer-Encoding: chunked", "malformed"), ("1.1", "chun\u{212A}ed", "malformed"),
+        ("1.1", "chunked,", "malformed"), ("1.1", "", "malformed"), ("1.1", "gzip, chunked", "unsupported"),
+        ("1.1", "identity,chunked", "unsupported"), ("1.1", "CHUNKED", "PUT / [a]"),
+    ])
+    func transferCodings(version: String, coding: String, expected: String) {
+        #expect(read("PUT / HTTP/\(version)\r\nTransfer-Encoding: \(coding)\r\n\r\n1\r\na\r\n0\r\n\r\n") == [expected])
+    }
+
+    @Test(arguments: [
+        ("1 ;a=b", true), ("1\t; a = b ;c", true), (#"1;a="x; \"y""#, true), ("00000000000000000001", true),
+        ("1;a\rb", false), ("1;a\0", false), ("1;a=\"\r\"", false), ("1;a=\"b", false), ("1;", false), ("1;a=", false),
+        ("1;a b", false), ("0x1", false), ("10000000000000001", false),
+    ])
+    func chunkLines(line: String, isValid: Bool) {
+        let result = read("PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n\(line)\r\na\r\n0\r\n\r\n")
+        #expect(result == [isValid ? "PUT / [a]" : "malformed"])
+    }
+
+    @Test(arguments: ["GET /healthz HTTP/1.1", "A: b\rc", "A: \0", " A: b", "A : b", ": b"])
+    func invalidTrailers(line: String) {
+        #expect(read("PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\(line)\r\n\r\n") == ["malformed"])
+    }
+
+    @Test(arguments: ["a b", "u@h", "h/p", "h:x", "h:1:2", "::1", "[::1", "[::1]x", "[h]", "h%2", "h%zz", "h#f", "é"])
+    func invalidHosts(host: String) {
+        #expect(read("GET / HTTP/1.1\r\nHost: \(host)\r\n\r\n") == ["malformed"])
+        if !host.contains("/") { #expect(read("GET http://\(host)/ HTTP/1.1\r\n\r\n") == ["malformed"]) }
+    }
+
+    @Test(arguments: ["", ":80", "h:", "my_host:8080", "a.example.", "[::1]:80", "[fe80::1%25eth0]", "h%41"])
+    func validHosts(host: String) { #expect(read("GET / HTTP/1.1\r\nHost: \(host)\r\n\r\n") == ["GET / []"]) }
+
+    @Test func targetForms() {
+        #expect(read("GET HTTP://h/A HTTP/1.1\r\n\r\n") == ["GET http://h/A []"])
+        #expect(read("GET hTTps://h?a HTTP/1.1\r\n\r\n") == ["GET https://h?a []"])
+        #expect(read("GET *x://h/a HTTP/1.1\r\n\r\n") == ["malformed"])
     }
 
     @Test func headsAreBounded() {

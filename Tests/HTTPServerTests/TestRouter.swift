@@ -46,12 +46,13 @@ struct TestManners: DoorManners {
         case .headTooLong: .requestHeaderFieldsTooLarge
         case .bodyTooLong: .contentTooLarge
         case .bodyTooSlow: .requestTimeout
-        case .tooManyConnections, .noMemory, .issuerAway: .serviceUnavailable
+        case .tooManyConnections, .noMemory, .issuerAway, .notReady: .serviceUnavailable
         case .noRoute: .notFound
         case .wrongMethod: .methodNotAllowed
         case .contentType: .unsupportedMediaType
         case .noCredentials, .malformedCredentials, .refusedCredentials: .unauthorized
-        case .operatorsOnly: .forbidden
+        case .operatorsOnly, .crossOrigin, .foreignHost: .forbidden
+        case .unsupportedTransferCoding: .notImplemented
         case .quotaUsedUp: .tooManyRequests
         }
     }

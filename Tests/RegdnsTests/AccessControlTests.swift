@@ -75,6 +75,24 @@ struct AccessControlTests {
         #expect(namespace(ours, token) == nil)
     }
 
+    @Test("Only tokens that a web page cannot make up skip the Host check")
+    func verifiedSecrets() async throws {
+        let control = try control([
+            "auth": ["jwt", "trusted"], "jwt-secret-file": [try folder.write("secret", vectors.secret)],
+            "operator-token-file": [try folder.write("operators", "first\n")],
+        ])
+        let cases: [(Credentials, Bool)] = [
+            (.token(try vectors.token("HS256")), true), (.token("first"), true), (.token("team"), false),
+            (.password(user: "root", password: "first"), true), (.none, false),
+        ]
+        for (credentials, expected) in cases {
+            switch control.verifiesSecret(credentials) {
+            case .now(let isVerified): #expect(isVerified == expected)
+            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): #expect(await wait() == expected)
+            }
+        }
+    }
+
     @Test("Keys and the operators' token change with their files; a broken file leaves the old ones in use")
     func reload() async throws {
         let keys = try folder.write("keys", #require(vectors.files["es256"]))

@@ -34,7 +34,7 @@ struct SettingValuesTests {
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients
             namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file operator-token-file users-file
-            tls-cert tls-key tls-client-ca require-https
+            tls-cert tls-key tls-client-ca require-https cors allowed-hosts
             catalog-docker catalog-docker-ca catalog-docker-cert catalog-docker-key
             catalog-docker-ip catalog-docker-internal catalog-docker-explicit
             catalog-docker-use-ip-from-label catalog-docker-tags catalog-docker-ttl catalog-docker-ttl-refresh

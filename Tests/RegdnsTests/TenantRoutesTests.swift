@@ -303,6 +303,30 @@ struct TenantRoutesTests {
             ])
     }
 
+    @Test(
+        "A tenant cannot reach an operator path by spelling it differently",
+        arguments: [
+            "/v2/stats/self", "/v2/%73tats/self", "/v2/stats%2Fstore", "/v2/keys/../stats/self", "/v2/auth/roles",
+            "/v2/%61uth/users", "http://h/v2/%73tats/self",
+        ])
+    func operatorPathSpellings(path: String) async throws {
+        let world = try await World(others: "theirs", clock: VirtualClock())
+        #expect(await World.ask(world.router, .get, path, nil, token: "mine").status == .forbidden)
+        #expect(await World.ask(world.router, .get, path, nil, token: "operator").status.code < 400)
+    }
+
+    @Test("Only operational routes skip the router's check of the initial load")
+    func operationalRoutes() async throws {
+        let world = try await World(others: "theirs", clock: VirtualClock())
+        let exempt = world.routes.filter { $0.target.access == .tenant && !$0.target.needsState }.map(\.pattern)
+        #expect(
+            Set(exempt.filter { !$0.hasPrefix("/api/v1/cluster/") }) == [
+                "/api/v1/status", "/api/v1/sources", "/api/v1/lookup", "/ui/cluster", "/ui/sources",
+                // The etcd handler makes the check itself.
+                "/v2", "/v2/{path...}", "/version", "/health",
+            ])
+    }
+
     /// So that no door is left out above.
     @Test("These are all doors")
     func doors() throws {

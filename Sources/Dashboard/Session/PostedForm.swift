@@ -56,9 +56,3 @@ struct PostedForm: Sendable {
         String(UInt64.random(in: .min ... .max), radix: 36) + String(UInt64.random(in: .min ... .max), radix: 36)
     }
 }
-
-extension FieldName {
-    static let origin = FieldName("Origin")
-    static let secFetchSite = FieldName("Sec-Fetch-Site")
-    static let forwardedHost = FieldName("X-Forwarded-Host")
-}

@@ -32,11 +32,13 @@ package final class EtcdServer: Service {
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> EtcdServer {
         let held = HeldBytes(bound: configuration.limits.heldBytes)
+        let routes = StartupGate.gating(routes, until: handler.initialLoad)
         let grpc = GRPCServer(routes: routes, configuration: configuration.grpc, held: held)
         let listener = try await HTTPListener.bind(
             configuration.addresses, responder: handler, limits: configuration.limits, counters: HTTPCounters(),
             held: held, tls: configuration.tls,
-            http2: { try grpc.configure($0, requests: $1, farewell: $2) }, eventLoopGroup: eventLoopGroup)
+            http2: { try grpc.configure($0, requests: $1, farewell: $2) }, browserGuard: configuration.browserGuard,
+            eventLoopGroup: eventLoopGroup)
         return EtcdServer(listener: listener, handler: handler, grpc: grpc, eventLoopGroup: eventLoopGroup)
     }
 

@@ -8,6 +8,8 @@ package struct EtcdServerConfiguration: Sendable {
     package var limits: HTTPLimits
     /// Has all connections speak TLS; nil: none does.
     package var tls: TLSFront?
+    /// The Origin and Host checks. They do not apply to gRPC calls.
+    package var browserGuard = BrowserGuard()
     /// Bounds of connections that speak HTTP/2.
     package var grpc = GRPCServerConfiguration()
 

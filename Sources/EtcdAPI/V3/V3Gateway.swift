@@ -141,8 +141,7 @@ struct V3Gateway: Sendable {
         _ path: String, method: String, body: [UInt8], metadata: [(name: String, value: String)] = [],
         arrival: EtcdAddress? = nil
     ) -> EtcdAnswering {
-        let name = Self.prefixes.first { path.hasPrefix($0) }.map { String(path.dropFirst($0.count)) } ?? ""
-        guard let route = routes[name] else { return .now(.plain(404, "Not Found")) }
+        guard let route = route(at: path) else { return .now(.plain(404, "Not Found")) }
         guard method == "POST" else { return .now(.plain(405, "Method Not Allowed")) }
         do throws(GRPCStatus) {
             let call = GRPCCall(
@@ -151,6 +150,18 @@ struct V3Gateway: Sendable {
         } catch {
             return .now(Self.failed(error))
         }
+    }
+
+    /// The 503 for a path whose method needs the node's initial state, or nil for any other path.
+    func responseWhileLoading(_ path: String) -> EtcdAnswer? {
+        guard let route = route(at: path), StartupGate.needsState(route.path) else { return nil }
+        var response = Self.failed(StartupGate.status)
+        response.fields.append((.retryAfter, "1"))
+        return response
+    }
+
+    private func route(at path: String) -> Route? {
+        Self.prefixes.first { path.hasPrefix($0) }.flatMap { routes[String(path.dropFirst($0.count))] }
     }
 
     private func run(_ route: Route, _ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> EtcdAnswering {

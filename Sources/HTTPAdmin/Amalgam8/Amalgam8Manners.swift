@@ -46,6 +46,11 @@ package struct Amalgam8Manners: DoorManners {
         case .malformed(let expected): APIError(.badRequest, malformed, detail: "expected \(expected)")
         case .hosts(let count): APIError(.badRequest, malformed, detail: "Host: expected one, got \(count)")
         case .expectation: APIError(.expectationFailed, malformed, detail: "Expect: only 100-continue can be met")
+        case .unsupportedTransferCoding:
+            APIError(.notImplemented, "Unsupported transfer coding", detail: "Transfer-Encoding: expected chunked")
+        case .crossOrigin(let origin): APIError.crossOrigin(origin)
+        case .foreignHost(let host): APIError.foreignHost(host)
+        case .notReady: APIError.notReady
         case .headTooLong(let bound):
             APIError(
                 .requestHeaderFieldsTooLarge, "Request header fields exceed \(bound) bytes",

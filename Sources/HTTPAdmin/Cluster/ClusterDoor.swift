@@ -34,7 +34,7 @@ package struct ClusterDoor: Sendable {
                 try check(invocation)
                 return try await handle(invocation)
             }
-            routes.add(method, "/api/v1/cluster/" + path, operation.forOperators)
+            routes.add(method, "/api/v1/cluster/" + path, operation.forOperators.operational)
         }
         add(.get, "members", "Members") { _ throws(APIError) in try await members() }
         add(.get, "sync", "Sync") { _ throws(APIError) in try await sync() }

@@ -26,6 +26,7 @@ security:
 
 x-any: &any
   '400': {$ref: '#/components/responses/Malformed'}
+  '403': {$ref: '#/components/responses/Rejected'}
   '408': {$ref: '#/components/responses/TooSlow'}
   '413': {$ref: '#/components/responses/TooLong'}
   '417': {$ref: '#/components/responses/Unexpected'}
@@ -725,8 +726,9 @@ components:
     HeadTooLong: {<<: *error, description: 'The head is longer than the server takes'}
     ContentType: {<<: *error, description: 'The body is not application/json in UTF-8'}
     Unauthorized: {<<: *error, description: 'The token is missing or refused'}
-    OperatorsOnly: {<<: *error, description: 'This is the operators'' where there are tenants'}
-    Full: {<<: *error, description: 'The namespace is full (--namespace-capacity)'}
+    Rejected: {<<: *error, description: 'The Origin (--cors) or Host (--allowed-hosts) is not allowed'}
+    OperatorsOnly: {<<: *error, description: 'The route is for operators, or the Origin or Host is not allowed'}
+    Full: {<<: *error, description: 'The namespace is full (--namespace-capacity), or the Origin or Host is not allowed'}
     NotFound: {<<: *error, description: 'Nothing has this name'}
     Conflict: {<<: *error, description: 'Another door or catalog has it, or it was changed at the same time'}
     NoCluster: {<<: *error, description: 'The node has no cluster, or the cluster refuses'}
@@ -735,7 +737,7 @@ components:
       <<: *error
       description: The namespace has made as many requests as it may (--namespace-rate)
       headers: {Retry-After: {required: true, description: 'Seconds', schema: {type: integer}}}
-    Unavailable: {<<: *error, description: 'The server hangs, is too busy, or its store takes no writes now'}
+    Unavailable: {<<: *error, description: 'The server is loading its initial state, hangs, is too busy, or its store accepts no writes'}
   schemas:
     Error:
       type: object

@@ -81,8 +81,10 @@ package struct OperationsDoor: Sendable {
         add("/healthz", "Health", head: true) { health() }
         add("/readyz", "Ready", head: true) { readiness() }
         add("/metrics", "Metrics", head: true, forOperators: true) { metrics() }
-        routes.add(.get, "/api/v1/status", Operation("Status", access: .tenant) { _ in status() }.forOperators)
-        routes.add(.get, "/api/v1/sources", Operation("Sources", access: .tenant) { _ in catalogs() }.forOperators)
+        let statusPage = Operation("Status", access: .tenant) { _ in status() }
+        let sourcesPage = Operation("Sources", access: .tenant) { _ in catalogs() }
+        routes.add(.get, "/api/v1/status", statusPage.forOperators.operational)
+        routes.add(.get, "/api/v1/sources", sourcesPage.forOperators.operational)
     }
 
     /// Amalgam8's registry is silent here. People come with a browser, and are led to the pages for them.

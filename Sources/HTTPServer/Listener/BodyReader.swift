@@ -49,9 +49,7 @@ struct BodyReader {
                 return octets
             case .size:
                 guard let line = try line(&input, max: Self.lineMax) else { return nil }
-                guard let size = Self.size(line.readableBytesUInt8Span) else {
-                    throw .malformed(expected: "the size of a chunk, hexadecimal")
-                }
+                let size = try ChunkLine.size(line.readableBytesUInt8Span)
                 part = size > 0 ? .data(size) : .trailer
             case .chunkEnd:
                 guard let line = try line(&input, max: 2) else { return nil }
@@ -60,7 +58,12 @@ struct BodyReader {
             case .trailer:
                 guard let line = try line(&input, max: Self.trailerMax - trailerOctets) else { return nil }
                 trailerOctets += line.readableBytes + 2
-                if line.readableBytes == 0 { part = .done }
+                if line.readableBytes == 0 {
+                    part = .done
+                } else {
+                    // Trailers are discarded, but a proxy might take an invalid one for the next request.
+                    _ = try HeadReader.field(line.readableBytesUInt8Span, 0..<line.readableBytes)
+                }
             }
         }
     }
@@ -84,17 +87,5 @@ struct BodyReader {
             throw .malformed(expected: "lines that end with CR and LF")
         }
         return length - 1
-    }
-
-    /// Nil for what is no size. Whatever follows a semicolon is nobody's here.
-    private static func size(_ line: Span<UInt8>) -> Int? {
-        var size = 0
-        var place = 0
-        while place < line.count, line[place] != UInt8(ascii: ";") {
-            guard place < 15, let digit = Character(Unicode.Scalar(line[place])).hexDigitValue else { return nil }
-            size = size << 4 | digit
-            place += 1
-        }
-        return place > 0 ? size : nil
     }
 }

@@ -13,6 +13,7 @@ struct ConnectionSetup: Sendable {
     let tls: TLSFront?
     /// Nil: the listener speaks HTTP/1 alone.
     let http2: HTTP2Setup?
+    var browserGuard = BrowserGuard()
     /// Has a request answered; the reply may come at once, or later from any thread.
     let submit: @Sendable (HTTPJob) -> Void
 
@@ -92,7 +93,18 @@ struct ConnectionSetup: Sendable {
         if case .known(let length) = call.bodyLength, length > limits.bodyBytes {
             return .refused(.bodyTooLong(bound: limits.bodyBytes), call)
         }
-        return .taken(call, responder.plan(call))
+        let checksHost = head.usesDomainName && origin.isLoopback
+        guard head.isFromBrowser || checksHost else { return .taken(call, responder.plan(call)) }
+        switch browserGuard.plan(call, checksOrigin: head.isFromBrowser, checksHost: checksHost, responder: responder) {
+        case .success(let plan): return .taken(call, plan)
+        case .failure(let fault): return .refused(fault, call)
+        }
+    }
+
+    /// The response to a request that the listener rejects, or nil to close the connection without one.
+    func response(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
+        guard let response = responder.answer(to: fault, of: call) else { return nil }
+        return call.map { browserGuard.applyingCORS(to: response, for: $0) } ?? response
     }
 }
 

@@ -179,7 +179,7 @@ final class HTTP2Exchange: HTTP2Request {
 
     private func refuse(_ fault: RequestFault, of call: HTTPCall? = nil) {
         setup.counters.count(fault)
-        if let answer = setup.responder.answer(to: fault, of: call) { return send(answer) }
+        if let answer = setup.response(to: fault, of: call) { return send(answer) }
         finish()
         stream.breakOff()
     }

@@ -28,9 +28,8 @@ struct HTTP2HeadReader {
         if !request.isWhole { head.bodyLength = .chunked }
         var fields: HTTPFields = [:]
         if let authority = request.authority {
-            guard Self.isAuthority(authority) else {
-                throw .malformed(expected: "a host and a port in :authority, and nobody's name")
-            }
+            guard !authority.isEmpty else { throw .malformed(expected: "a host in :authority") }
+            try head.noteAuthority(authority.utf8Span.span)
             fields.append(.host, authority)
             head.hosts = 1
         }
@@ -63,6 +62,8 @@ struct HTTP2HeadReader {
                     continue
                 }
                 head.hosts += 1
+                try head.noteAuthority(value.utf8Span.span)
+            case "origin", "sec-fetch-site": head.isFromBrowser = true
             case "expect":
                 if value.lowercased() == "100-continue" {
                     head.wantsContinue = true
@@ -88,17 +89,9 @@ struct HTTP2HeadReader {
             || head.method.text == "CONNECT" && !head.target.isEmpty
     }
 
-    /// Whether a text may stand in :authority: no name of a user in it (RFC 9113 §8.3.1).
-    private static func isAuthority(_ text: String) -> Bool {
-        !text.isEmpty
-            && text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f && $0 != UInt8(ascii: "@") && $0 != UInt8(ascii: "/") }
-    }
-
     private static func isValue(_ octets: Span<UInt8>) -> Bool {
         guard octets.count > 0 else { return true }
-        for place in 0..<octets.count where octets[place] < 0x20 && octets[place] != 0x09 || octets[place] == 0x7f {
-            return false
-        }
+        for place in 0..<octets.count where Octets.isControl(octets[place]) { return false }
         return !Octets.isBlank(octets[0]) && !Octets.isBlank(octets[octets.count - 1])
     }
 }

@@ -479,7 +479,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     @discardableResult
     private func refuse(_ fault: RequestFault, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(fault)
-        guard let answer = setup.responder.answer(to: fault, of: call) else {
+        guard let answer = setup.response(to: fault, of: call) else {
             close(context)
             return false
         }

@@ -92,7 +92,7 @@ package final class HTTPCounters: Sendable {
         case .headTooLong: count(.headTooLarge)
         case .bodyTooLong: count(.bodyTooLarge)
         case .noMemory: count(.answerRefused)
-        case .malformed, .hosts, .expectation: count(.malformed)
+        case .malformed, .hosts, .expectation, .unsupportedTransferCoding: count(.malformed)
         default: break
         }
     }

@@ -43,11 +43,12 @@ package final class HTTPListener: Service {
     ///   - hangReport: reaches who asks only when nothing else waits on the event loops.
     ///   - tls: has all connections speak TLS; nil: none does.
     ///   - http2: what is done with connections that begin with HTTP/2's preface; nil: they are refused.
+    ///   - browserGuard: the Origin and Host checks. The default allows no other origin and no extra host name.
     /// - Throws: when an address cannot be had; none is listened on then.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
         counters: HTTPCounters, held: HeldBytes? = nil, hangReport: HangReport = HangReport(),
-        tls: TLSFront? = nil, http2: HTTP2Setup? = nil,
+        tls: TLSFront? = nil, http2: HTTP2Setup? = nil, browserGuard: BrowserGuard = BrowserGuard(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
     ) async throws(ListenError) -> HTTPListener {
         let queue = WorkQueue()
@@ -55,7 +56,7 @@ package final class HTTPListener: Service {
         counters.follow(held)
         let setup = ConnectionSetup(
             responder: responder, limits: limits, counters: counters, held: held, hangReport: hangReport,
-            connections: ConnectionSet(bound: limits.connections), tls: tls, http2: http2,
+            connections: ConnectionSet(bound: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
             submit: { queue.submit($0) })
         // Connections have the probes of the socket that they come from.
         let watched = PeerProbes.options.reduce(

@@ -4,12 +4,14 @@ import NIOCore
 enum RequestError: Error {
     case malformed(expected: String)
     case tooLong
+    case unsupportedTransferCoding
 
     /// What the client is told.
     func fault(_ limits: HTTPLimits) -> RequestFault {
         switch self {
         case .malformed(let expected): .malformed(expected: expected)
         case .tooLong: .headTooLong(bound: limits.headerBytes)
+        case .unsupportedTransferCoding: .unsupportedTransferCoding
         }
     }
 }
@@ -28,6 +30,18 @@ struct RequestHead {
     /// Whether it expects something else than a 100.
     var expectsWonders = false
     var asksForUpgrade = false
+    /// Whether it addresses the server by a domain name, which DNS rebinding needs.
+    var usesDomainName = false
+    /// Whether it has an `Origin` or `Sec-Fetch-Site` header.
+    var isFromBrowser = false
+
+    /// Validates and classifies the value of `Host` or `:authority`, or the authority of a full URL.
+    mutating func noteAuthority(_ authority: Span<UInt8>) throws(RequestError) {
+        guard let kind = HostSyntax.kind(of: authority) else {
+            throw .malformed(expected: "a host name or IP address with an optional port in Host and the authority")
+        }
+        if kind == .domainName { usesDomainName = true }
+    }
 }
 
 /// Reads the heads of requests (RFC 9112) line by line, as far as they have come.
@@ -138,21 +152,31 @@ struct HeadReader {
         guard end > target, line.upperBound - end == 9, Self.isSame(octets, end + 1, Self.version),
             octets[end + 8] == 0x30 || octets[end + 8] == 0x31
         else { throw .malformed(expected: expected) }
-        let first = octets[target]
-        guard
-            first == UInt8(ascii: "/") || first == UInt8(ascii: "*") || Self.isURL(octets, target..<end)
-                || method.text == "CONNECT"
-        else { throw .malformed(expected: "a target that begins with /, or a URL") }
         head.method = method
-        head.target = Self.text(octets.extracting(target..<end))
         head.isHTTP10 = octets[end + 8] == 0x30
+        if octets[target] == UInt8(ascii: "/") || octets[target] == UInt8(ascii: "*") && end == target + 1
+            || method.text == "CONNECT"
+        {
+            head.target = Self.text(octets.extracting(target..<end))
+        } else {
+            try readURL(octets.extracting(target..<end))
+        }
     }
 
     private static let version = Array("HTTP/1.".utf8)
-    private static let schemes = [Array("http://".utf8), Array("https://".utf8)]
 
-    private static func isURL(_ octets: Span<UInt8>, _ target: Range<Int>) -> Bool {
-        schemes.contains { $0.count <= target.count && isSame(octets, target.lowerBound, $0) }
+    /// Reads a target in absolute form. The scheme is case-insensitive, and handlers get it in lower case.
+    private mutating func readURL(_ url: Span<UInt8>) throws(RequestError) {
+        for scheme in ["http://", "https://"] {
+            let start = scheme.utf8.count
+            guard start <= url.count, Self.isNamed(url.extracting(0..<start), scheme) else { continue }
+            var end = start
+            while end < url.count, url[end] != UInt8(ascii: "/"), url[end] != UInt8(ascii: "?") { end &+= 1 }
+            try head.noteAuthority(url.extracting(start..<end))
+            head.target = scheme + Self.text(url.extracting(start..<url.count))
+            return
+        }
+        throw .malformed(expected: "a target that begins with /, or a URL")
     }
 
     private static func isSame(_ octets: Span<UInt8>, _ start: Int, _ text: [UInt8]) -> Bool {
@@ -191,6 +215,14 @@ struct HeadReader {
     // MARK: Fields
 
     private mutating func readField(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
+        let field = try Self.field(octets, line)
+        places.append(field)
+        try note(octets.extracting(field.name), octets.extracting(field.value))
+    }
+
+    /// Validates a header or trailer line, and locates its name and value.
+    @inline(__always)
+    static func field(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) -> HTTPFields.Place {
         var end = line.lowerBound
         while end < line.upperBound, Octets.isToken(octets[end]) { end &+= 1 }
         guard end > line.lowerBound, end < line.upperBound, octets[end] == UInt8(ascii: ":") else {
@@ -200,38 +232,65 @@ struct HeadReader {
         var value = (end + 1)..<line.upperBound
         while let first = value.first, Octets.isBlank(octets[first]) { value.removeFirst() }
         while let last = value.last, Octets.isBlank(octets[last]) { value.removeLast() }
-        for place in value where octets[place] < 0x20 && octets[place] != 0x09 || octets[place] == 0x7f {
+        for place in value where Octets.isControl(octets[place]) {
             throw .malformed(expected: "values without control characters")
         }
-        places.append(HTTPFields.Place(name: name, value: value))
-        try note(octets.extracting(name), octets.extracting(value))
+        return HTTPFields.Place(name: name, value: value)
     }
 
-    /// Takes what a field says about the body and the connection.
+    /// Records the headers that affect framing, the connection, and the Origin and Host checks.
     private mutating func note(_ name: Span<UInt8>, _ value: Span<UInt8>) throws(RequestError) {
         switch name.count {
-        case 4 where Self.isNamed(name, "host"): head.hosts += 1
+        case 4 where Self.isNamed(name, "host"):
+            head.hosts += 1
+            try head.noteAuthority(value)
+        case 6 where Self.isNamed(name, "origin"), 14 where Self.isNamed(name, "sec-fetch-site"):
+            head.isFromBrowser = true
         case 6 where Self.isNamed(name, "expect"):
             if Self.isNamed(value, "100-continue") { head.wantsContinue = true } else { head.expectsWonders = true }
         case 7 where Self.isNamed(name, "upgrade"): head.asksForUpgrade = true
         case 10 where Self.isNamed(name, "connection"):
-            let words = Self.text(value).lowercased().split(separator: ",").map(HeaderText.trimmed)
-            if words.contains("close") { head.keepsAlive = false }
-            if words.contains("keep-alive") { keepAliveIsAsked = true }
+            var start = 0
+            while let option = Self.nextElement(of: value, from: &start) {
+                if Self.isNamed(value.extracting(option), "close") { head.keepsAlive = false }
+                if Self.isNamed(value.extracting(option), "keep-alive") { keepAliveIsAsked = true }
+            }
         case 14 where Self.isNamed(name, "content-length"):
             guard !hasLength, head.bodyLength != .chunked, let length = Self.number(value) else {
                 throw .malformed(expected: "one Content-Length, a number")
             }
             hasLength = true
             if length > 0 { head.bodyLength = .known(length) }
-        case 17 where Self.isNamed(name, "transfer-encoding"):
-            let last = Self.text(value).lowercased().split(separator: ",").last.map(HeaderText.trimmed)
-            guard !hasLength, last == "chunked" else {
-                throw .malformed(expected: "Transfer-Encoding: chunked, and no Content-Length beside it")
-            }
-            head.bodyLength = .chunked
+        case 17 where Self.isNamed(name, "transfer-encoding"): try noteTransferEncoding(value)
         default: break
         }
+    }
+
+    /// Accepts exactly one `chunked` in HTTP/1.1. A proxy might frame anything else differently (RFC 9112 section 6.1).
+    private mutating func noteTransferEncoding(_ value: Span<UInt8>) throws(RequestError) {
+        guard !head.isHTTP10 else { throw .malformed(expected: "no Transfer-Encoding in HTTP/1.0") }
+        let error = RequestError.malformed(expected: "Transfer-Encoding: chunked, once and without Content-Length")
+        var (start, isChunked, hasOtherCoding) = (0, head.bodyLength == .chunked, false)
+        while let coding = Self.nextElement(of: value, from: &start) {
+            guard !isChunked, !coding.isEmpty else { throw error }
+            isChunked = Self.isNamed(value.extracting(coding), "chunked")
+            if !isChunked { hasOtherCoding = true }
+        }
+        guard isChunked, !hasLength else { throw error }
+        guard !hasOtherCoding else { throw .unsupportedTransferCoding }
+        head.bodyLength = .chunked
+    }
+
+    /// Returns the next element of a comma-separated list without surrounding whitespace, and advances `start`.
+    private static func nextElement(of list: Span<UInt8>, from start: inout Int) -> Range<Int>? {
+        guard start <= list.count else { return nil }
+        var end = start
+        while end < list.count, list[end] != UInt8(ascii: ",") { end &+= 1 }
+        var element = start..<end
+        start = end + 1
+        while let first = element.first, Octets.isBlank(list[first]) { element.removeFirst() }
+        while let last = element.last, Octets.isBlank(list[last]) { element.removeLast() }
+        return element
     }
 
     private static func isNamed(_ octets: Span<UInt8>, _ name: String) -> Bool {

@@ -53,11 +53,14 @@ package struct HTTPCall: Sendable {
         package let arrival: ListenAddress?
         /// Whether the connection itself is encrypted.
         package let isTLS: Bool
+        /// Whether either end of the connection is a loopback address.
+        let isLoopback: Bool
 
         package init(peer: String? = nil, arrival: ListenAddress? = nil, isTLS: Bool = false) {
             self.peer = peer
             self.arrival = arrival
             self.isTLS = isTLS
+            isLoopback = peer.map(PeerText.isLoopback) == true || arrival.map { PeerText.isLoopback($0.host) } == true
         }
     }
 

@@ -16,9 +16,12 @@ extension FieldName {
     package static let contentEncoding = FieldName("Content-Encoding")
     package static let contentType = FieldName("Content-Type")
     package static let cookie = FieldName("Cookie")
+    package static let forwardedHost = FieldName("X-Forwarded-Host")
     package static let host = FieldName("Host")
     package static let location = FieldName("Location")
+    package static let origin = FieldName("Origin")
     package static let retryAfter = FieldName("Retry-After")
+    package static let secFetchSite = FieldName("Sec-Fetch-Site")
     package static let server = FieldName("Server")
     package static let vary = FieldName("Vary")
     package static let xContentTypeOptions = FieldName("X-Content-Type-Options")
@@ -98,6 +101,18 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         }
     }
 
+    /// Tests the bytes of the first header with this name, without creating a string. Returns false if there is none.
+    func first(_ name: FieldName, satisfies test: (Span<UInt8>) -> Bool) -> Bool {
+        for field in written where Octets.isSame(field.name.utf8Span.span, name.text.utf8Span.span) {
+            return test(field.value.utf8Span.span)
+        }
+        guard let received, let place = received.places.first(where: { received.isNamed(name, $0) }) else {
+            return false
+        }
+        let bytes = received.octets
+        return test(bytes.readableBytesUInt8Span.extracting(place.value))
+    }
+
     /// Adds a field, whether there is one with its name or not.
     package mutating func append(_ name: FieldName, _ value: String) {
         // An answer has some five of them, and the array would grow for every other one.
@@ -142,4 +157,16 @@ enum Octets {
     }
 
     static func isBlank(_ octet: UInt8) -> Bool { octet == 0x20 || octet == 0x09 }
+
+    /// Control characters other than tab, which are not valid in header values.
+    static func isControl(_ byte: UInt8) -> Bool { byte < 0x20 && byte != 0x09 || byte == 0x7f }
+
+    static func isDigit(_ byte: UInt8) -> Bool { byte &- 0x30 < 10 }
+
+    /// The value of an ASCII hexadecimal digit.
+    static func hexValue(_ byte: UInt8) -> Int? {
+        if isDigit(byte) { return Int(byte - 0x30) }
+        let letter = lower(byte) &- 0x61
+        return letter < 6 ? Int(letter) + 10 : nil
+    }
 }

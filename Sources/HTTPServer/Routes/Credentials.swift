@@ -8,10 +8,21 @@ package enum Credentials: Hashable, Sendable {
     case token(String)
     case password(user: String, password: String)
 
-    /// `Authorization: Bearer TOKEN` (RFC 6750 section 2.1), with a capital or without.
+    /// `Authorization: Bearer TOKEN` (RFC 6750 section 2.1). The scheme is case-insensitive.
     package static func bearer(in headers: HTTPFields) -> Credentials {
         guard let (scheme, text) = parts(of: headers) else { return .none }
-        return !text.isEmpty && (scheme == "Bearer" || scheme == "bearer") ? .token(String(text)) : .malformed
+        return !text.isEmpty && Octets.isSame(scheme.utf8Span.span, bearerScheme.utf8Span.span)
+            ? .token(String(text)) : .malformed
+    }
+
+    private static let bearerScheme = "bearer"
+
+    /// The `Authorization` header in any supported form: Basic, Bearer, or the bare token that etcd's gateway accepts.
+    static func authorization(in headers: HTTPFields) -> Credentials {
+        for credentials in [basic(in: headers), bearer(in: headers)] where credentials != .malformed {
+            return credentials
+        }
+        return headers[.authorization].map { .token($0) } ?? .none
     }
 
     /// `Authorization: Basic …` (RFC 7617): the user's name ends at the first colon.
@@ -26,6 +37,6 @@ package enum Credentials: Hashable, Sendable {
     private static func parts(of headers: HTTPFields) -> (scheme: Substring, text: Substring)? {
         guard let field = headers[.authorization].map(HeaderText.trimmed), !field.isEmpty else { return nil }
         let end = field.firstIndex(of: " ") ?? field.endIndex
-        return (field[..<end], field[end...].dropFirst())
+        return (field[..<end], field[end...].drop { $0 == " " })
     }
 }

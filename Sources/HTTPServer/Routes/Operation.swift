@@ -44,60 +44,86 @@ package final class Operation: Sendable {
     package let access: Access
     /// Whether it concerns all tenants, so that where there are several only operators may ask (`Operators`). Where
     /// there is one, `access` counts.
-    package let isForOperators: Bool
+    package var isForOperators: Bool { traits.isForOperators }
     /// Whether operators get in beside tenants (`Invocation.Sight`).
-    let admitsOperators: Bool
+    var admitsOperators: Bool { traits.admitsOperators }
+    /// Whether it is rejected with 503 until the node has loaded its initial state.
+    package var needsState: Bool { access == .tenant && !traits.isOperational }
     /// How its door speaks; nil: as the listener does.
     let manners: (any DoorManners)?
     let answer: @Sendable (Invocation) -> Answering<Outcome>
     /// Whether nobody needs its answers when the client has gone.
-    let isUnlessGone: Bool
+    var isUnlessGone: Bool { traits.isUnlessGone }
+    private let traits: Traits
+
+    /// The properties that the modifiers below change.
+    private struct Traits {
+        var isForOperators = false
+        var operatorCondition: (@Sendable (HTTPCall) -> Bool)?
+        var admitsOperators = false
+        var isUnlessGone = false
+        var isOperational = false
+    }
 
     /// - Parameter answer: called on the event loop of the connection, where nothing may be waited for.
     package convenience init(
         _ name: String, access: Access, manners: (any DoorManners)? = nil,
         answer: @escaping @Sendable (Invocation) -> Answering<Outcome>
     ) {
-        self.init(name, access, isForOperators: false, manners, answer)
+        self.init(name, access, Traits(), manners, answer)
     }
 
     private init(
-        _ name: String, _ access: Access, isForOperators: Bool, admitsOperators: Bool = false,
-        isUnlessGone: Bool = false, _ manners: (any DoorManners)?,
+        _ name: String, _ access: Access, _ traits: Traits, _ manners: (any DoorManners)?,
         _ answer: @escaping @Sendable (Invocation) -> Answering<Outcome>
     ) {
         self.name = name
         self.access = access
-        self.isForOperators = isForOperators
-        self.admitsOperators = admitsOperators
+        self.traits = traits
         self.manners = manners
         self.answer = answer
-        self.isUnlessGone = isUnlessGone
     }
+
+    private func with(
+        answer: (@Sendable (Invocation) -> Answering<Outcome>)? = nil, _ change: (inout Traits) -> Void
+    ) -> Operation {
+        var traits = traits
+        change(&traits)
+        return Operation(name, access, traits, manners, answer ?? self.answer)
+    }
+
+    /// Whether only operators may make this request.
+    func needsOperator(for call: HTTPCall) -> Bool { traits.isForOperators || traits.operatorCondition?(call) == true }
 
     /// The same as one that concerns all tenants.
-    package var forOperators: Operation { Operation(name, access, isForOperators: true, manners, answer) }
+    package var forOperators: Operation { with { $0.isForOperators = true } }
+
+    /// Restricts some requests to operators. An operation that interprets the path itself must use this instead of a
+    /// separate route, so that authorization sees the same path as the handler.
+    package func forOperators(if condition: @escaping @Sendable (HTTPCall) -> Bool) -> Operation {
+        with { $0.operatorCondition = condition }
+    }
 
     /// The same for tenants and operators, who see more of it.
-    package var alsoForOperators: Operation {
-        Operation(name, access, isForOperators: false, admitsOperators: true, manners, answer)
-    }
+    package var alsoForOperators: Operation { with { $0.admitsOperators = true } }
+
+    /// Marks an operation that reports on or controls the node, so that it also runs while the initial state loads.
+    package var operational: Operation { with { $0.isOperational = true } }
 
     /// The same, ended when its client has gone: for what only reads and may take long.
     package var unlessGone: Operation {
-        Operation(
-            name, access, isForOperators: isForOperators, admitsOperators: admitsOperators, isUnlessGone: true, manners
-        ) { [answer] invocation in
+        let cancellable: @Sendable (Invocation) -> Answering<Outcome> = { [answer] invocation in
             switch answer(invocation) {
             case .later(let wait): .unlessGone(wait)
             case let other: other
             }
         }
+        return with(answer: cancellable) { $0.isUnlessGone = true }
     }
 
     /// The same but for calls that `other` answers, which is asked first and has nothing to wait for.
     package func unless(_ other: @escaping @Sendable (Invocation) -> HTTPAnswer?) -> Operation {
-        Operation(name, access, isForOperators: isForOperators, manners) { [answer] invocation in
+        Operation(name, access, traits, manners) { [answer] invocation in
             other(invocation).map { .now(.success($0)) } ?? answer(invocation)
         }
     }

@@ -1,5 +1,5 @@
 /// What keeps a request from its operation.
-package enum RequestFault: Sendable {
+package enum RequestFault: Error {
     // What the listener finds.
 
     /// It is no HTTP, or cannot be taken for one request.
@@ -8,6 +8,12 @@ package enum RequestFault: Sendable {
     case hosts(Int)
     /// It expects something else than a 100.
     case expectation
+    /// The body uses a transfer coding other than `chunked`.
+    case unsupportedTransferCoding
+    /// A browser sent it for a page whose origin is not allowed. The origin is nil if the browser did not send it.
+    case crossOrigin(origin: String?)
+    /// It arrived over loopback with a `Host` that is not allowed, and without a valid token.
+    case foreignHost(String)
     case headTooLong(bound: Int)
     case bodyTooLong(bound: Int)
     case bodyTooSlow
@@ -21,6 +27,8 @@ package enum RequestFault: Sendable {
     case wrongMethod(allowed: [RequestMethod])
     case malformedPath
     case contentType
+    /// The operation needs the registry, and the node has not loaded its initial state.
+    case notReady
 
     // Who asks.
 

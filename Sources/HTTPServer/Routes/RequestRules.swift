@@ -6,6 +6,8 @@ package struct RequestRules: Sendable {
     /// Whether requests that say who they are from have to come by HTTPS.
     package var requiresHTTPS = false
     package var quota: RequestQuota?
+    /// Operations that need the registry respond with 503 until this is complete.
+    package var initialLoad = InitialLoad.complete
 
     package init(operators: Operators? = nil, proxies: TrustedProxies = TrustedProxies()) {
         self.operators = operators

@@ -34,16 +34,12 @@ package final class Router: HTTPResponder {
         self.logger = logger
     }
 
-    /// Head and body in one.
-    package func respond(to call: HTTPCall) async -> HTTPAnswer {
-        switch plan(call) {
-        case .answer(let answer): answer
-        case .read(let handle):
-            switch handle(call) {
-            case .now(let answer): answer
-            case .later(let wait), .whileThere(let wait), .unlessGone(let wait): await wait()
-            }
+    package func credentials(of call: HTTPCall) -> Credentials {
+        if case .found(let operation, let parameters) = routes.match(call) {
+            let credentials = (operation.manners ?? manners).credentials(of: call, parameters)
+            if credentials != .none, credentials != .malformed { return credentials }
         }
+        return .authorization(in: call.headers)
     }
 
     package func plan(_ head: HTTPCall) -> HTTPPlan {
@@ -68,7 +64,7 @@ package final class Router: HTTPResponder {
         if let redirection = rules.redirection(of: head, to: operation) {
             return .answer(finish(.success(redirection), head, operation, start))
         }
-        let operators = operation.isForOperators ? rules.operators : nil
+        let operators = operation.needsOperator(for: head) ? rules.operators : nil
         guard operation.access == .tenant || operators != nil else {
             return plan(operation, for: .default, parameters, start)
         }
@@ -137,6 +133,9 @@ package final class Router: HTTPResponder {
     private func run(
         _ operation: Operation, _ invocation: Invocation, _ start: RequestStart
     ) -> Answering<HTTPAnswer> {
+        if operation.needsState, !rules.initialLoad.isComplete {
+            return .now(refusal(.notReady, of: invocation.call, operation, start))
+        }
         let namespace = invocation.namespace
         return switch start.inside({ operation.answer(invocation) }) {
         case .now(let outcome): .now(finish(outcome, invocation.call, operation, start, namespace))
@@ -196,6 +195,13 @@ package final class Router: HTTPResponder {
         case .bodyTooLong(let bound): warnings.warn(logger, "body", "HTTP body above \(bound) octets refused")
         case .noMemory(let octets):
             warnings.warn(logger, "answers", "HTTP body or answer of \(octets) octets withheld: too many wait")
+        case .foreignHost:
+            // The redirect to HTTPS reveals nothing, and the client may send its token only once it is encrypted.
+            if let call, case .found(let operation, _) = routes.match(call),
+                let redirection = rules.redirection(of: call, to: operation)
+            {
+                return finish(.success(redirection), call, operation, RequestStart(trace: nil))
+            }
         default: break
         }
         return refusal(fault, of: call ?? HTTPCall(method: .get, target: "/"), "Refused", RequestStart(trace: nil))

@@ -64,6 +64,25 @@ final class AccessControl: ServerPart {
         self.rules = rules
     }
 
+    /// Whether credentials prove knowledge of a secret: a signed token, the operator token, or a user's password or
+    /// session. Tokens of the modes `none` and `trusted` do not, because a web page can make them up.
+    func verifiesSecret(_ credentials: Credentials) -> Answering<Bool> {
+        switch credentials {
+        case .none, .malformed: return .now(false)
+        case .token(let token):
+            if operatorToken?.isSame(token) == true { return .now(true) }
+            if case .known? = users?.holder(ofSession: token) { return .now(true) }
+            if case .now(.namespace)? = tokens?.authenticate(credentials) { return .now(true) }
+            return .now(false)
+        case .password(let name, let password):
+            guard let users else { return .now(false) }
+            return .later {
+                if case .known = await users.check(name, password) { return true }
+                return false
+            }
+        }
+    }
+
     // MARK: As a part of the server
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {

@@ -16,6 +16,7 @@ struct TopCommand: AsyncParsableCommand {
 
     func run() async throws {
         let watcher = TopWatcher(try client.api())
+        try await watcher.selectServer()
         try await watcher.ask()
         try await watcher.list()
         let screen = Screen.standardOutput

@@ -9,7 +9,7 @@ import RegistryStore
 extension Composition {
     func makeEtcd(
         _ registry: Registry, _ store: ExternalStoreService?, _ data: DataService?, mark: UInt8?,
-        gate: (any EtcdGate)?
+        gate: (any EtcdGate)?, guards: ListenerGuards
     ) async throws(UserError) -> EtcdDoor {
         let (parts, access) = (parts, store?.connection.etcd)
         let own = RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
@@ -27,13 +27,14 @@ extension Composition {
         let handler = EtcdHTTPHandler(
             keyspace: keyspace, v3: v3, proxy: access?.v3, othersKeys: access?.othersKeys, wide: access?.wide,
             advertised: settings.etcdAdvertise, etcdAddresses: { listening.addresses },
-            isServing: { parts.readiness.isReady && store?.notReady == nil },
+            initialLoad: guards.initialLoad, isServing: { parts.readiness.isReady },
             metricsPage: { MetricText.render(parts.metrics()) }, gate: gate)
         let tenants = EtcdTenants(handler)
         guard !settings.etcd.isEmpty else { return EtcdDoor(tenants: tenants, server: nil, tls: nil) }
         do {
             var configuration = EtcdServerConfiguration(addresses: settings.sockets.addresses(settings.etcd, .etcd))
             configuration.tls = settings.tls?.front("--etcd", logs.loggerForEventLoops("etcd"))
+            configuration.browserGuard = guards.browserGuard
             let server = try await EtcdServer.bind(
                 configuration: configuration, handler: handler, routes: handler.routes,
                 eventLoopGroup: Self.etcdLoops)

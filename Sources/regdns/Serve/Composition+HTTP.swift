@@ -16,7 +16,7 @@ extension Composition {
     func makeHTTP(
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
         _ gossip: GossipService?, _ access: AccessControl, _ consul: ConsulPart,
-        _ catalogs: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionWatch,
+        _ catalogs: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionWatch, _ guards: ListenerGuards,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) -> HTTPPart {
         let (counters, inForce) = (httpCounters, inForce)
@@ -42,13 +42,16 @@ extension Composition {
         ClusterDoor(control: control ?? NoCluster(), counters: counters).addRoutes(to: &routes)
         etcd.addRoutes(to: &routes, looksAtTokens: !settings.access.isOpen)
         makeDashboard(registry, dns.view, rate, revisions, over: routes).addRoutes(to: &routes)
+        var rules = access.rules
+        rules.initialLoad = guards.initialLoad
         let router = Router(
             routes: routes, manners: Amalgam8Manners(clock: clock), authenticator: access.authenticator,
-            rules: access.rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
+            rules: rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             tracer: traces, logger: logs.logger("http"))
         return HTTPPart(
-            addresses: settings.sockets.addresses(settings.http, .http), router: router, counters: counters,
-            hangReport: operations.hangReport, tls: settings.tls, listeners: listeners,
+            addresses: settings.sockets.addresses(settings.http, .http), router: router,
+            browserGuard: guards.browserGuard, counters: counters, hangReport: operations.hangReport, tls: settings.tls,
+            listeners: listeners,
             logger: logs.loggerForEventLoops("http"), whenListening: whenListening)
     }
 

@@ -74,10 +74,11 @@ struct Composition: Sendable {
         let store = makeStore(registry, dns.view)
         let gossip = try await makeGossip(registry, dns.view)
         let access = try AccessControl(settings.access, clock: clock, logger: logs.logger("access"))
+        let guards = ListenerGuards(settings, access, dns.view, clock: clock, logger: logs.loggerForEventLoops("http"))
         let etcd = try await makeEtcd(
             registry, store, data, mark: try await gossip?.chooseRevisionMark(),
-            gate: settings.access.isOpen ? nil : access)
-        let metrics = try await makeMetricsPort()
+            gate: settings.access.isOpen ? nil : access, guards: guards)
+        let metrics = try await makeMetricsPort(guards)
         let announcement = Announcement(parts, settings, manager, logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
@@ -87,7 +88,7 @@ struct Composition: Sendable {
         let rate = QueryRate(dns)
         let revisions = RevisionWatch(registry: registry)
         let http = makeHTTP(
-            registry, writer: writer, dns, etcd.tenants, gossip, access, consul, catalogs, rate, revisions
+            registry, writer: writer, dns, etcd.tenants, gossip, access, consul, catalogs, rate, revisions, guards
         ) {
             gossip?.listening($0)
             announcement.listening()
@@ -108,6 +109,7 @@ struct Composition: Sendable {
         parts.add(consul)
         parts.add(report)
         parts.add(access)
+        parts.add(guards)
         parts.add(rate)
         parts.add(revisions)
         parts.add(Reloading(signals: hangups, logger: log, parts: parts, settings: inForce, manager: manager))

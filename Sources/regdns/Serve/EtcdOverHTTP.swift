@@ -12,9 +12,9 @@ extension EtcdTenants {
             // By a task, also what need not wait: on the event loops of this port nothing waits for the store.
             .whileThere { .success(await self.answer(to: invocation.call, of: invocation.namespace)) }
         }
-        for path in ["/v2", "/v2/{path...}", "/version", "/health"] { routes.add(nil, path, operation) }
-        // They count what all tenants do.
-        routes.add(nil, "/v2/stats/{path...}", operation.forOperators)
+        // The handler checks the initial load itself, because it knows which paths are keys.
+        let route = operation.operational.forOperators { EtcdHTTPHandler.needsOperator($0) }
+        for path in ["/v2", "/v2/{path...}", "/version", "/health"] { routes.add(nil, path, route) }
     }
 }
 

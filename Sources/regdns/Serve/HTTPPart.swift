@@ -10,6 +10,7 @@ import Synchronization
 final class HTTPPart: Service, ServerPart {
     private let addresses: [ListenAddress]
     private let router: Router
+    private let browserGuard: BrowserGuard
     private let counters: HTTPCounters
     private let hangReport: HangReport
     /// Nil: it speaks without.
@@ -24,11 +25,13 @@ final class HTTPPart: Service, ServerPart {
     private let bound = Mutex<[String]>([])
 
     init(
-        addresses: [ListenAddress], router: Router, counters: HTTPCounters, hangReport: HangReport,
-        tls: ListenerTLS?, listeners: Listeners, logger: Logger, whenListening: @escaping @Sendable ([String]) -> Void
+        addresses: [ListenAddress], router: Router, browserGuard: BrowserGuard, counters: HTTPCounters,
+        hangReport: HangReport, tls: ListenerTLS?, listeners: Listeners, logger: Logger,
+        whenListening: @escaping @Sendable ([String]) -> Void
     ) {
         self.addresses = addresses
         self.router = router
+        self.browserGuard = browserGuard
         self.counters = counters
         self.hangReport = hangReport
         self.tls = tls
@@ -61,7 +64,7 @@ final class HTTPPart: Service, ServerPart {
                 addresses, responder: router, limits: limits, counters: counters, held: held, hangReport: hangReport,
                 tls: tls?.front("--http", logger),
                 http2: { [http2] in try http2.configure($0, requests: $1, farewell: $2) },
-                eventLoopGroup: Composition.operatorLoops)
+                browserGuard: browserGuard, eventLoopGroup: Composition.operatorLoops)
             for socket in listener.sockets { await listeners.care(for: socket, "--http", mayTakeLast: true) }
             return listener
         } catch {

@@ -15,7 +15,7 @@ struct MetricsPort: ServerPart {
 
 extension Composition {
     /// Nil when it is off. Its requests are counted with those of the HTTP port.
-    func makeMetricsPort() async throws(UserError) -> MetricsPort? {
+    func makeMetricsPort(_ guards: ListenerGuards) async throws(UserError) -> MetricsPort? {
         guard !settings.metrics.isEmpty else { return nil }
         let parts = parts
         let operation = Operation("Metrics", access: .open) { _ in OperationsDoor.page(parts.metrics()) }
@@ -28,7 +28,7 @@ extension Composition {
         do throws(ListenError) {
             let listener = try await HTTPListener.bind(
                 settings.sockets.addresses(settings.metrics, .metrics), responder: router, counters: httpCounters,
-                eventLoopGroup: Self.operatorLoops)
+                browserGuard: guards.browserGuard, eventLoopGroup: Self.operatorLoops)
             for socket in listener.sockets { await listeners.care(for: socket, "--metrics", mayTakeLast: true) }
             return MetricsPort(listener: listener)
         } catch {

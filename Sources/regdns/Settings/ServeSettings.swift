@@ -1,6 +1,7 @@
 import Basics
 import DNSServer
 import DNSWire
+import HTTPServer
 import Logging
 import RegistryStore
 
@@ -18,6 +19,10 @@ struct ServeSettings: Sendable {
     let metrics: [SocketEndpoint]
     /// Of the HTTP and the etcd port; nil: they speak without TLS.
     let tls: ListenerTLS?
+    /// Origins whose web pages may call the listeners.
+    let corsOrigins: [CORSPolicy.Entry]
+    /// Patterns for the Host check, in addition to the server's own names.
+    let allowedHosts: [String]
 
     /// Whose names are in the DNS, and where.
     let tenants: TenantSettings
@@ -114,6 +119,8 @@ struct ServeSettings: Sendable {
         etcdAdvertise = values.list(ListenerSettings.etcdAdvertise)
         metrics = Self.endpoints(values.list(ListenerSettings.metrics))
         tls = try ListenerTLS(values)
+        corsOrigins = values.list(ListenerSettings.cors)
+        allowedHosts = values.list(ListenerSettings.allowedHosts)
 
         tenants = try TenantSettings(values)
         zones = try ZonePlaces(values)

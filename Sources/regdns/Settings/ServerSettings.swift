@@ -1,6 +1,7 @@
 // The settings of the listeners, the answers, and forwarding: the first part of the table.
 
 import DNSServer
+import HTTPServer
 
 enum ListenerSettings: SettingSection {
     static let title = "Listeners"
@@ -43,10 +44,17 @@ enum ListenerSettings: SettingSection {
         "trusted-proxies", "CIDR", .network, note: "loopback", list: true,
         reloadable: true,
         help: "Proxies that are believed when they say that a client came by https (X-Forwarded-Proto).")
+    static let cors = Setting(
+        "cors", "ORIGIN", .corsOrigin, note: "none", list: true,
+        help: "Origins whose web pages may call the HTTP, etcd and metrics ports; * allows every origin.")
+    static let allowedHosts = Setting(
+        "allowed-hosts", "NAME", .hostPattern, note: "this machine's names", list: true,
+        help: "Extra Host names that loopback clients such as a reverse proxy may use: NAME, *.DOMAIN or *.")
 
     static let settings = [
         dns.spec, dnsThreads.spec, dnsXDP.spec, dnsTLS.spec, http.spec, etcd.spec, etcdAdvertise.spec, metrics.spec,
-        tlsCertificate.spec, tlsKey.spec, tlsClientCA.spec, requireHTTPS.spec, trustedProxies.spec,
+        tlsCertificate.spec, tlsKey.spec, tlsClientCA.spec, requireHTTPS.spec, trustedProxies.spec, cors.spec,
+        allowedHosts.spec,
     ]
 }
 

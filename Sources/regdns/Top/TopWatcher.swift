@@ -1,5 +1,7 @@
 import HTTPClient
 import JSON
+import NIOHTTP1
+import RegistryClient
 import RegistryStore
 import Synchronization
 
@@ -14,6 +16,12 @@ final class TopWatcher: Sendable {
     init(_ api: APIClient) { self.api = api }
 
     var model: TopModel { state.withLock { $0 } }
+
+    /// Fails over to a server whose registry is loaded. The status routes cannot do that: they respond while it loads.
+    func selectServer() async throws(UserError) {
+        // The cheapest registry request: it is enough that the response is not a 503.
+        if api.http.clients.count > 1 { _ = try await api.http.send(.GET, "/api/v1/definitions/regdns") }
+    }
 
     /// Asks once how the server is. What only operators are told stays empty for others.
     func ask() async throws(UserError) {
@@ -96,6 +104,13 @@ final class TopWatcher: Sendable {
                 // Whoever asks how the server is says why.
             }
             guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+            let server = api.http.server.address
+            try? await selectServer()
+            if api.http.server.address != server {
+                // Revisions are local to each server.
+                try? await ask()
+                (revision, backlog) = (model.status?.member("revision")?.int64Value ?? 0, 0)
+            }
             try? await list()
         }
     }

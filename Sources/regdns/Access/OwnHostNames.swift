@@ -1,0 +1,49 @@
+import DNSServer
+import DNSWire
+import FoundationEssentials
+import HTTPServer
+
+/// The host names that belong to this server, which the Host check accepts without `--allowed-hosts`.
+enum OwnHostNames {
+    /// Hosts files that block advertising map many thousands of names to loopback. The first ones are the machine's.
+    private static let maxHostsFileNames = 256
+    private static let maxFileBytes = 16 << 20
+
+    /// Patterns for `AllowedHosts`: the machine's names, the advertised etcd hosts, and all names in regdns's domains.
+    static func patterns(_ settings: ServeSettings) -> [String] {
+        let tenants = [settings.tenants.own] + settings.tenants.others
+        let domains = tenants.flatMap(\.domains) + [settings.consulDomain].compactMap(\.self)
+        let advertised = settings.etcdAdvertise.compactMap { URLComponents(string: $0)?.bareHost }
+        let machine = machineNames(
+            hostName: ProcessFacts.hostName, hostsFile: text(of: "/etc/hosts"), resolvConf: text(of: "/etc/resolv.conf")
+        )
+        return (machine + advertised + [settings.node]).filter { !$0.hasPrefix("*") }
+            + domains.map(\.textWithoutFinalDot).flatMap { [$0, "*." + $0] }
+    }
+
+    /// The host name, the host name in each search domain, and the hosts file's names for loopback and for this host.
+    /// No DNS query is needed, so startup does not depend on a resolver.
+    static func machineNames(hostName: String, hostsFile: String, resolvConf: String) -> [String] {
+        let shortName = hostName.prefix { $0 != "." }.lowercased()
+        let searched = lines(of: resolvConf).filter { $0.first == "search" || $0.first == "domain" }
+            .flatMap { $0.dropFirst() }.map { "\(shortName).\($0)" }
+        let listed = lines(of: hostsFile).filter { words in
+            words.first.map(PeerText.isLoopback) == true || words.contains(shortName)
+                || words.contains(hostName.lowercased())
+        }
+        return [hostName] + searched + listed.flatMap { $0.dropFirst() }.prefix(maxHostsFileNames)
+    }
+
+    /// The lower-case words of each line, without comments.
+    private static func lines(of text: String) -> [[String]] {
+        text.utf8.split(separator: UInt8(ascii: "\n")).map { line in
+            line.prefix { $0 != UInt8(ascii: "#") }.split { $0 <= UInt8(ascii: " ") }
+                .map { String(decoding: $0, as: UTF8.self).lowercased() }
+        }
+    }
+
+    /// A file that is missing or unreadable contributes no names.
+    private static func text(of path: String) -> String {
+        String(decoding: (try? TextFile.read(path, maxBytes: maxFileBytes)) ?? [], as: UTF8.self)
+    }
+}
