@@ -1,36 +1,49 @@
 import RegistryStore
 
-/// Which comparisons a node may decide by its own state.
+/// Decides which conditional writes a node may evaluate against its own state.
 ///
-/// Programs exclude each other by comparisons: a lock is a key that must not exist yet, a leader's one that must still
-/// be the same. A node that is alone decides them all. Nodes that gossip take writes each for itself and agree
-/// afterwards, so that clients at two of them would both win. There only the keys of names may be compared: who
-/// registers a service compares so as not to write twice, and of two writers the later one stays.
+/// Clients build locks and elections from conditional writes. A single node evaluates all of them. Nodes in a gossip
+/// cluster accept writes independently, so clients on two nodes could both win. There, any condition is allowed on
+/// service keys, where the later write simply wins; other keys only allow conditions that cannot elect a winner.
 struct ComparisonRule: Hashable, Sendable {
-    /// What a client is told whose comparison nobody can decide.
-    static let refusal = "regdns: locks and elections need --store etcd"
-    static let lone = ComparisonRule(keys: nil)
+    /// The error for a conditional write that `--etcd-compare local` would allow.
+    static let refusal =
+        "regdns: locks and elections need --store etcd; to let each node evaluate this condition against its own "
+        + "state, which can produce two winners, use --etcd-compare local"
+    /// The error for a recognisable lock or election, which no gossiping node serves.
+    static let lockRefusal = "regdns: locks and elections need --store etcd, even with --etcd-compare local"
+    static let lone = ComparisonRule(serviceKeys: nil, comparesLocally: true)
 
-    /// Those that may be compared; nil for all.
-    private let keys: KeyRange?
+    /// The keys below the SkyDNS prefix; nil on a single node.
+    private let serviceKeys: KeyRange?
+    /// Whether conditions on all other keys are evaluated too.
+    let comparesLocally: Bool
 
-    private init(keys: KeyRange?) { self.keys = keys }
+    private init(serviceKeys: KeyRange?, comparesLocally: Bool) {
+        self.serviceKeys = serviceKeys
+        self.comparesLocally = comparesLocally
+    }
 
-    /// The rule of nodes that gossip.
-    init(gossipingWith layout: KeyLayout) { self.init(keys: KeyRange(prefix: layout.prefixBytes)) }
+    /// The rule for a node in a gossip cluster.
+    init(gossipingWith layout: KeyLayout, comparesLocally: Bool) {
+        self.init(serviceKeys: KeyRange(prefix: layout.prefixBytes), comparesLocally: comparesLocally)
+    }
 
-    /// Whether comparisons of all keys of a range may be decided here.
-    func covers(_ range: KeyRange) -> Bool { keys.map { range.common(with: $0) == range } ?? true }
+    /// Whether a range contains only service keys.
+    func covers(_ range: KeyRange) -> Bool { serviceKeys.map { range.common(with: $0) == range } ?? true }
 
-    /// Whether a write of the v2 API excludes nobody, or may be decided here.
+    /// Whether this node may apply a v2 write.
     func allows(_ operation: KeyspaceOperation) -> Bool {
+        if comparesLocally { return true }
         switch operation {
-        case .set, .delete: true
-        // The least of several keys in order is a lock, too.
-        case .append(let path, _), .create(let path, _), .update(let path, _), .compareAndSwap(let path, _, _),
+        case .set, .delete, .update: return true
+        // A refresh leaves the value as it is, so the same comparison succeeds for every client in etcd too.
+        case .compareAndSwap(_, let comparison, let write) where write.refresh && comparison.index == 0: return true
+        // The lowest of several in-order keys is a lock, too.
+        case .append(let path, _), .create(let path, _), .compareAndSwap(let path, _, _),
             .compareAndDelete(let path, _):
-            // The prefix's own directory belongs to the names, as all below it.
-            keys.map { $0.contains(path + [UInt8(ascii: "/")]) } ?? true
+            // The trailing slash makes the prefix's own directory count as a service key.
+            return serviceKeys.map { $0.contains(path + [UInt8(ascii: "/")]) } ?? true
         }
     }
 }

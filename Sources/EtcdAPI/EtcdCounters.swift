@@ -51,6 +51,10 @@ package struct EtcdCounters: Sendable, Equatable {
     package var watches = 0
     package var watchesRefused = 0
     package var watchesCut = 0
+    /// Memory held by the v2 event histories of all tenants.
+    package var historyBytes = 0
+    /// v2 reads rejected because the response would be too large.
+    package var responsesOverLimit = 0
     /// Writes of the v2 API refused because each node would decide their comparisons alone.
     package var locksRefused = 0
     /// The v2 tree's memory, and what it had to forget at its bound.

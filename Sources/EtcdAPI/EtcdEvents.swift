@@ -1,4 +1,5 @@
 import HTTPServer
+import RegistryStore
 import Synchronization
 
 /// The body of an answer that comes line by line: of `wait` in v2, of a watch over the v3 gateway. Letting go of it
@@ -34,7 +35,9 @@ package final class EtcdEvents: Sendable {
     /// The events of a v2 watch: one, or with `stream` events without end.
     ///
     /// A wait that ends without its event is no answer. A stream ends whole when its client was too slow, as etcd's.
-    convenience init(keyspace: Keyspace, queue: WatchQueue) {
+    ///
+    /// - Parameter slot: held for as long as the response exists.
+    convenience init(keyspace: Keyspace, queue: WatchQueue, slot: TenantShare.Slot) {
         let isDone = Atomic<Bool>(false)
         self.init(
             next: {
@@ -42,7 +45,7 @@ package final class EtcdEvents: Sendable {
                 if !queue.stream { isDone.store(true, ordering: .relaxed) }
                 return event.json(in: keyspace)
             },
-            cancel: { keyspace.history.remove(queue) },
+            cancel: { withExtendedLifetime(slot) { keyspace.history.remove(queue) } },
             end: { isDone.load(ordering: .relaxed) || queue.stream && queue.wasCut ? .whole : .brokenOff })
     }
 

@@ -81,10 +81,10 @@ package struct EtcdHTTPHandler: Sendable {
     }
 
     private init(of tenant: Namespace, beside other: EtcdHTTPHandler) {
-        let shared = other.keyspace
+        let base = other.keyspace
         keyspace = Keyspace(
-            registry: shared.registry, writer: shared.writer, durability: shared.durability, namespace: tenant,
-            numbers: shared.numbers, clock: shared.clock)
+            registry: base.registry, writer: base.writer, durability: base.durability, namespace: tenant,
+            numbers: base.numbers, shared: base.shared, clock: base.clock)
         metrics = other.metrics
         node = NodeFacts(keyspace: keyspace, urls: other.node.urls)
         let own = EtcdV3(keyspace: keyspace, configuration: other.v3?.context.configuration ?? .init(), urls: node.urls)
@@ -106,6 +106,7 @@ package struct EtcdHTTPHandler: Sendable {
     package var counters: EtcdCounters {
         var counters = metrics.snapshot
         counters.add(ownCounters)
+        counters.historyBytes = keyspace.shared.history.bytes
         counters.wide = wide?.counts
         return counters
     }

@@ -9,9 +9,8 @@ import Synchronization
 /// task and no thread; an event looks up its own path and those above it.
 final class EventHistory: RegistryObserver {
     struct Bounds: Sendable {
-        /// Events kept, and bytes kept alive by them; the oldest go first.
+        /// Events retained; the oldest are dropped first. `HistoryBudget` limits their memory.
         var events = 1000
-        var bytes = 64 << 20
         /// Watches at once; one more is refused.
         var watches = 16_384
         /// Events a watch holds for its client; one more and the watch ends.
@@ -59,14 +58,42 @@ final class EventHistory: RegistryObserver {
     private let state: Mutex<State>
     private let bounds: Bounds
     private let views: Views
+    private let budget: HistoryBudget
+    /// `State.bytes` as last reported to the budget; readable without the lock.
+    private let chargedBytes = Atomic(0)
 
-    init(bounds: Bounds, views: Views) {
+    init(bounds: Bounds, views: Views, budget: HistoryBudget) {
         self.bounds = bounds
         self.views = views
+        self.budget = budget
         state = Mutex(State())
+        budget.register(self)
     }
 
+    deinit { budget.add(-chargedBytes.load(ordering: .relaxed)) }
+
     var counts: Counts { state.withLock { $0.counts } }
+    var watchesMax: Int { bounds.watches }
+
+    func countRefusedWatch() { state.withLock { $0.counts.refused += 1 } }
+
+    // MARK: Memory
+
+    /// The memory that the retained events hold.
+    var bytes: Int { chargedBytes.load(ordering: .relaxed) }
+
+    /// Drops the oldest event; returns false if there is none.
+    func evictOldest() -> Bool {
+        state.withLock { state in
+            guard state.count > 0 else { return false }
+            dropOldest(&state)
+            charge(state.bytes)
+            return true
+        }
+    }
+
+    /// Reports the new size to the budget. Called with the lock held.
+    private func charge(_ bytes: Int) { budget.add(bytes - chargedBytes.exchange(bytes, ordering: .relaxed)) }
 
     // MARK: Watching
 
@@ -129,8 +156,8 @@ final class EventHistory: RegistryObserver {
     }
 
     private func oldestIndex(_ state: State) -> Int64 {
-        guard state.hasDropped else { return state.begin }
-        return state.ring.isEmpty ? .max : state.ring[state.start]?.index ?? state.revision
+        guard state.hasDropped, state.count > 0 else { return state.begin }
+        return state.ring[state.start]?.index ?? state.revision
     }
 
     /// Kept events as etcd finds them: hidden ones too, and a directory's end for every path below it.
@@ -181,7 +208,9 @@ final class EventHistory: RegistryObserver {
             }
             past.revision = max(state.revision, revision)
             state = past
+            charge(state.bytes)
         }
+        budget.enforce()
     }
 
     private static let changesAtOnce = 1024
@@ -191,6 +220,7 @@ final class EventHistory: RegistryObserver {
     func registryDidChange(_ batch: ChangeBatch) {
         let own = WriteNote.current
         let ended = state.withLock { state -> [WatchQueue] in
+            defer { charge(state.bytes) }
             state.revision = batch.revision
             if batch.restarts { return restart(at: batch.revision, &state) }
             // The first batch is what the store holds already: no events.
@@ -201,6 +231,7 @@ final class EventHistory: RegistryObserver {
             take(batch, own, &state)
             return []
         }
+        budget.enforce()
         for queue in ended { queue.end() }
     }
 
@@ -235,7 +266,7 @@ final class EventHistory: RegistryObserver {
         }
         // Of a batch that is longer than the history nobody hears the beginning, unless somebody waits.
         let unheard = state.watches.isEmpty ? max(0, batch.changes.count - bounds.events) : 0
-        if unheard > 0 { skip(batch.changes.prefix(unheard), &state) }
+        if unheard > 0 { skip(batch.changes.prefix(unheard), at: index, &state) }
         for change in batch.changes.dropFirst(unheard) where isShown(change) {
             let event: HistoryEvent
             if let note = own ?? state.expected.note(of: change), note.key == change.key {
@@ -253,11 +284,12 @@ final class EventHistory: RegistryObserver {
     }
 
     /// Forgets all events: those of some changes that follow are not made.
-    private func skip(_ changes: ArraySlice<Change>, _ state: inout State) {
+    private func skip(_ changes: ArraySlice<Change>, at index: Int64, _ state: inout State) {
         state.counts.expirations += changes.indices.count {
             changes[$0].kind == .expiry && changes[$0].current == nil && isShown(changes[$0])
         }
         while state.count > 0 { dropOldest(&state) }
+        state.begin = index &+ 1
         state.hasDropped = true
     }
 
@@ -351,11 +383,14 @@ final class EventHistory: RegistryObserver {
         state.ring[(state.start + state.count) % bounds.events] = event
         state.count += 1
         state.bytes += event.bytes
-        while state.bytes > bounds.bytes, state.count > 1 { dropOldest(&state) }
+        while state.bytes > budget.limit, state.count > 1 { dropOldest(&state) }
     }
 
     private func dropOldest(_ state: inout State) {
-        state.bytes -= state.ring[state.start]?.bytes ?? 0
+        if let event = state.ring[state.start] {
+            state.bytes -= event.bytes
+            state.begin = event.index &+ 1
+        }
         state.ring[state.start] = nil
         state.start = (state.start + 1) % bounds.events
         state.count -= 1

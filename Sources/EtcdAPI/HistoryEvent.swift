@@ -39,8 +39,13 @@ final class HistoryEvent: Sendable {
     }
 
     private static func bytes(of side: Side?) -> Int {
-        guard case .entry(let entry, _, _) = side else { return 0 }
-        return entry.key.count + (entry.storedValue?.count ?? 256)
+        switch side {
+        case .entry(let entry, _, _)?: return entry.key.count + (entry.storedValue?.count ?? 256)
+        case .node(let node)?:
+            guard case .file(let value) = node.kind else { return node.key.count }
+            return node.key.count + value.count
+        case nil: return 0
+        }
     }
 
     /// The event in JSON with a line end.

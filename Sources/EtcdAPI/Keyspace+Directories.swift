@@ -40,6 +40,7 @@ extension Keyspace {
             let bound = remembering { $0.bound }
             throw V2Error(.storeFull, cause: "directories: at most \(bound)", index: index)
         }
+        try checkCapacity(forDirectory: path)
         let now = clock.now
         let end = write.ttl.map { now.unix &+ $0 &* 1000 }
         var note = note
@@ -65,6 +66,18 @@ extension Keyspace {
             node.modifiedIndex = index
             if node.createdIndex == 0 { node.createdIndex = index }
             return KeyspaceEvent(action: note.action, node: node, previous: note.previous, index: index)
+        }
+    }
+
+    /// Applies the namespace capacity to explicitly created directories. The store cannot do this itself, because
+    /// deleting a directory writes markers too.
+    private func checkCapacity(forDirectory path: [UInt8]) throws(V2Error) {
+        let capacity = registry.namespaceCapacity
+        guard capacity >= 0, marker(path) == nil else { return }
+        let keys = KeyRange(prefix: DirectoryMarker.key(of: []))
+        let count = registry.range(namespace: markers, lower: keys.lower, upper: keys.upper, limit: 0).totalCount
+        if count >= capacity {
+            throw v2Error(.limitExceeded(limit: "namespace_capacity", value: count + 1, bound: capacity))
         }
     }
 

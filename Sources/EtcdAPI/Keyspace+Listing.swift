@@ -4,11 +4,26 @@ extension Keyspace {
     /// Entries fetched at once where a listing may skip what follows.
     private static let pageEntries = 256
 
-    /// Whether showing what is below a path takes long.
+    /// Values from this total size on make a listing too slow for an event loop.
+    private static let longBytes = 1 << 20
+
+    /// Whether the keys below a path are so many or so large that listing them takes long.
     func holdsMany(below path: [UInt8]) -> Bool {
         let bounds = Self.bounds(below: path)
-        return registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper, limit: 0).totalCount
-            > LongAnswers.keys
+        let found = registry.range(
+            namespace: namespace, lower: bounds.lower, upper: bounds.upper, limit: LongAnswers.keys)
+        return found.totalCount > LongAnswers.keys
+            || found.entries.reduce(0) { $0 + ($1.storedValue?.count ?? 0) } > Self.longBytes
+    }
+
+    /// Returns false if a listing is certain to exceed the response limit. It walks the keys without collecting nodes
+    /// and stops at the limit.
+    func mayFitResponse(_ path: [UInt8], recursive: Bool) -> Bool {
+        // The nodes of a small store are cheap to collect, and the JSON writer enforces the limit in any case.
+        guard registry.counts().entryBytes > shared.responseBytes / 8 else { return true }
+        let meter = ListingMeter(limit: shared.responseBytes)
+        _ = list(Children(directory: path, meter: meter), recursive: recursive)
+        return !meter.isOverLimit
     }
 
     /// The nodes directly below a directory, by key; hidden ones and keys that are no clean paths are left out.
@@ -16,9 +31,14 @@ extension Keyspace {
     /// - Parameter recursive: whether directories among them show their nodes; costs the whole subtree, else only the
     ///   children are visited.
     func list(_ path: [UInt8], recursive: Bool) -> [KeyspaceNode] {
+        list(Children(directory: path, meter: nil), recursive: recursive)
+    }
+
+    private func list(_ empty: Children, recursive: Bool) -> [KeyspaceNode] {
+        let path = empty.directory
         let remembered = remembering { $0.directory(at: path[...]) }
         let bounds = Self.bounds(below: path)
-        var children = Children(directory: path)
+        var children = empty
         if recursive {
             let found = registry.range(namespace: namespace, lower: bounds.lower, upper: bounds.upper)
             collect(found.entries[...], into: &children, remembered: remembered)
@@ -28,7 +48,7 @@ extension Keyspace {
                 let page = registry.range(
                     namespace: namespace, lower: lower, upper: bounds.upper, limit: Self.pageEntries)
                 lower = collectPage(page.entries, into: &children, remembered: remembered)
-            } while !lower.isEmpty
+            } while !lower.isEmpty && !children.isOverLimit
         }
         addEmpties(of: remembered, into: &children, recursive: recursive)
         return children.sorted()
@@ -38,7 +58,7 @@ extension Keyspace {
     private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: RememberedDirectory?)
     {
         var position = entries.startIndex
-        while position < entries.endIndex {
+        while position < entries.endIndex, !children.isOverLimit {
             let key = entries[position].key
             let start = children.prefixBytes
             guard let slash = key[min(start, key.count)...].firstIndex(of: UInt8(ascii: "/")) else {
@@ -52,7 +72,7 @@ extension Keyspace {
             let known = remembered?.children[name]
             let created = known?.createdIndex ?? index(of: entries[position].createRevision)
             if children.accepts(name[...]) {
-                var below = Children(directory: Array(key[..<slash]))
+                var below = Children(directory: Array(key[..<slash]), meter: children.meter)
                 collect(entries[position..<end], into: &below, remembered: known)
                 addEmpties(of: known, into: &below, recursive: true)
                 children.add(directory: name, nodes: below.sorted(), created, life(of: known))
@@ -90,11 +110,27 @@ extension Keyspace {
         for (name, directory) in remembered?.children ?? [:] where !children.contains(name) {
             let path = children.directory + [UInt8(ascii: "/")] + name
             guard registry.entry(namespace: namespace, key: path) == nil else { continue }
-            var below = Children(directory: path)
+            var below = Children(directory: path, meter: children.meter)
             if recursive { addEmpties(of: directory, into: &below, recursive: true) }
             children.add(
                 directory: name, nodes: recursive ? below.sorted() : nil, directory.createdIndex, life(of: directory))
         }
+    }
+}
+
+/// Adds up a lower bound for the JSON size of a listing.
+private final class ListingMeter {
+    /// The JSON of the smallest node, without its key and value.
+    private static let nodeBytes = #"{"key":"","value":"","modifiedIndex":1,"createdIndex":1}"#.utf8.count
+    private var remaining: Int
+
+    init(limit: Int) { remaining = limit }
+
+    var isOverLimit: Bool { remaining < 0 }
+
+    func add(_ node: KeyspaceNode) {
+        remaining -= Self.nodeBytes + node.key.count
+        if case .file(let value) = node.kind { remaining -= value.count }
     }
 }
 
@@ -105,7 +141,19 @@ private struct Children {
     private var nodes: [KeyspaceNode] = []
     private var directories: Set<[UInt8]> = []
 
-    init(directory: [UInt8]) { self.directory = directory }
+    /// If set, nodes are measured instead of collected.
+    let meter: ListingMeter?
+
+    init(directory: [UInt8], meter: ListingMeter?) {
+        self.directory = directory
+        self.meter = meter
+    }
+
+    var isOverLimit: Bool { meter?.isOverLimit ?? false }
+
+    private mutating func append(_ node: KeyspaceNode) {
+        if let meter { meter.add(node) } else { nodes.append(node) }
+    }
 
     /// Bytes of a child's key before its name.
     var prefixBytes: Int { directory.count + 1 }
@@ -118,14 +166,14 @@ private struct Children {
     func contains(_ name: [UInt8]) -> Bool { directories.contains(name) }
 
     mutating func add(file key: [UInt8], node: () -> KeyspaceNode) {
-        if accepts(key[min(prefixBytes, key.count)...]) { nodes.append(node()) }
+        if accepts(key[min(prefixBytes, key.count)...]) { append(node()) }
     }
 
     mutating func add(
         directory name: [UInt8], nodes children: [KeyspaceNode]?, _ createdIndex: Int64, _ life: KeyspaceLife?
     ) {
         guard accepts(name[...]), directories.insert(name).inserted else { return }
-        nodes.append(
+        append(
             KeyspaceNode(
                 key: directory + [UInt8(ascii: "/")] + name, kind: .directory(nodes: children), life: life,
                 modifiedIndex: createdIndex, createdIndex: createdIndex))

@@ -13,14 +13,19 @@ extension Keyspace {
     ) throws(V2Error) -> (events: EtcdEvents, index: Int64) {
         let first = Int64(clamping: since)
         guard since == 0 || registry.canFollow(fromRevision: first) else {
-            let index = registry.revision(above: first)
+            let index = registry.revision(above: first, for: namespace)
             throw .cleared(oldest: index, asked: since, index: index)
         }
         // The history hears of its own tenant's changes alone; what was before this moment it has heard.
         let before = self.index
+        guard let slot = shared.v2Watches.slot(for: namespace, limit: history.watchesMax) else {
+            history.countRefusedWatch()
+            let cause = "watchers: this namespace has used its share of the node's \(history.watchesMax)"
+            throw V2Error(.overloaded, cause: cause, index: before)
+        }
         let (queue, index) = try history.watch(
             path, recursive: recursive, stream: stream, since: since == 0 ? nil : since)
-        return (EtcdEvents(keyspace: self, queue: queue), max(index, before))
+        return (EtcdEvents(keyspace: self, queue: queue, slot: slot), max(index, before))
     }
 }
 

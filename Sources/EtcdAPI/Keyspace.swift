@@ -30,6 +30,7 @@ package final class Keyspace: Sendable {
     let clusterID: UInt64
     /// The last events, and who waits for the next ones.
     let history: EventHistory
+    let shared: SharedLimits
     let clock: RegistryClock
     let statistics = OperationCounts()
     let longAnswers = LongAnswers()
@@ -59,14 +60,16 @@ package final class Keyspace: Sendable {
     ///   - numbers: where the registry's revisions begin, unless they have; nil for those of a node alone.
     ///   - rememberedDirectories: bound of the tree's memory, for directories and for kept creations each.
     ///   - watches: bound on those who wait at once.
+    ///   - shared: the limits of the default tenant's key space, for those of other tenants; nil for new ones.
     package init(
         registry: Registry, writer: (any RegistryWriter)? = nil, durability: (any RegistryDurability)? = nil,
         namespace: Namespace = .default, leftToOthers: [UInt8]? = nil, numbers: RevisionNumbers? = nil,
         rememberedDirectories: Int = 65_536,
-        watches: Int = 16_384,
+        watches: Int = 16_384, shared: SharedLimits? = nil,
         clock: RegistryClock = .system
     ) {
         let numbers = numbers ?? RevisionNumbers(startUnixMilliseconds: clock.unixMilliseconds())
+        let shared = shared ?? SharedLimits(registry.limits)
         let creations = Creations(bound: rememberedDirectories)
         let deadlines = registry.deadlines
         var bounds = EventHistory.Bounds()
@@ -94,7 +97,8 @@ package final class Keyspace: Sendable {
         self.clusterID = Self.identifier(of: registry.node)
         self.memory = Mutex(DirectoryMemory(bound: rememberedDirectories))
         self.creations = creations
-        self.history = EventHistory(bounds: bounds, views: views)
+        self.shared = shared
+        self.history = EventHistory(bounds: bounds, views: views, budget: shared.history)
         news = DirectoryNews(namespace: namespace, clock: clock, index: { $0 })
         recallCreations()
         // All tenants share the revisions: the default one's key space is there before all others.
@@ -300,6 +304,9 @@ package final class Keyspace: Sendable {
         case .file(let entry):
             return KeyspaceEvent(action: .get, node: node(entry), index: index)
         case .directory:
+            guard mayFitResponse(path, recursive: recursive) else {
+                throw .responseTooLarge(limit: shared.responseBytes, index: index)
+            }
             let node = directoryNode(path, nodes: list(path, recursive: recursive))
             return KeyspaceEvent(action: .get, node: node, index: index)
         }

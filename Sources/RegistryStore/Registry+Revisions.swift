@@ -29,13 +29,20 @@ extension Registry {
         }
     }
 
-    /// Gives a revision of this node that is greater than one that it does not know, so that a client which is refused
-    /// with it reads anew and goes on from here. A number that no node can have given is not believed.
-    package func revision(above foreign: Int64) -> Int64 {
+    /// Advances the revision past one that this node did not issue, so that the rejected client can list again and
+    /// resume here. Returns the current revision, which is unchanged if `foreign` is too far ahead.
+    ///
+    /// All tenants share the revision counter. The default tenant can advance it past any revision that a node could
+    /// have issued. Other tenants can only do so in a gossip cluster, and only to shortly ahead of the clock.
+    package func revision(above foreign: Int64, for tenant: Namespace = .default) -> Int64 {
         move { core, clock in
-            let isBelieved = foreign <= CommonRevisions.greatestBelieved(unixMilliseconds: clock.unixMilliseconds())
-            guard foreign >= core.revision, isBelieved else { return core.revision }
-            return core.row.leap(above: foreign, last: core.revision)
+            let now = clock.unixMilliseconds()
+            let isAllowed =
+                tenant.isOfSameTenant(as: .default)
+                ? foreign <= CommonRevisions.greatestBelieved(unixMilliseconds: now)
+                : core.row.followsClock && foreign <= CommonRevisions.greatestForTenants(unixMilliseconds: now)
+            guard foreign >= core.revision, isAllowed else { return core.revision }
+            return core.row.leapForClient(above: foreign, last: core.revision)
         }
     }
 

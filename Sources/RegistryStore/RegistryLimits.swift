@@ -28,9 +28,12 @@ package struct RegistryLimits: Sendable {
     /// `transaction_reads`: entries that the conditions and ranges of one transaction look at, each counted as often
     /// as it is looked at.
     package var maxReadsPerTransaction = 1_000_000
-    /// `namespace_capacity`: instances of one namespace, and definitions of its services; -1 for no bound. What exists
-    /// may be written again.
+    /// `namespace_capacity`: the most instances, plain keys and service definitions of one tenant, each counted
+    /// separately; -1 for no limit. Existing entries can always be overwritten.
     package var namespaceCapacity = -1
+    /// Whether requests can act for more than one tenant. Each tenant is then limited to a share of the node-wide
+    /// limits: `namespace_memory_bytes`, `namespace_entries`, `namespace_leases`, and every `TenantShare`.
+    package var hasTenants = false
     /// Changes kept for watches that resume; the oldest go first.
     package var feedEvents = 65_536
     /// Bytes kept by the feed; the oldest changes go first.

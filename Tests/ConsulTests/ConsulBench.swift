@@ -18,13 +18,14 @@ struct ConsulBench {
 
     init(
         authenticator: any Authenticator = OpenAuthenticator(), looksAtTokens: Bool = false,
+        limits: RegistryLimits = RegistryLimits(),
         waitingMax: Int = 100, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
         let manners = Amalgam8Manners(clock: clock.registryClock)
         let registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
-            clock: clock.registryClock)
+            limits: limits, clock: clock.registryClock)
         self.registry = registry
         var routes = RouteTable<HTTPServer.Operation>()
         Amalgam8Door(

@@ -10,20 +10,24 @@ struct ComparisonTests {
     static let writes: [(method: String, key: String, form: String, isPlain: Bool)] = [
         ("PUT", "/k", "value=1", true), ("PUT", "/k", "value=1&ttl=9", true), ("PUT", "/k", "refresh=true&ttl=9", true),
         ("PUT", "/new", "dir=true", true), ("DELETE", "/k", "", true), ("DELETE", "", "recursive=true", true),
-        ("PUT", "/new", "value=1&prevExist=false", false), ("PUT", "/k", "value=1&prevExist=true", false),
+        ("PUT", "/new", "value=1&prevExist=false", false), ("PUT", "/k", "value=1&prevExist=true", true),
         ("PUT", "/k", "value=1&prevValue=free", false), ("PUT", "/k", "value=1&prevIndex=2", false),
-        ("PUT", "/k", "refresh=true&ttl=9&prevExist=true", false),
-        ("PUT", "/k", "refresh=true&ttl=9&prevValue=free", false),
-        ("PUT", "/new", "dir=true&prevExist=false", false), ("PUT", "", "dir=true&ttl=9&prevExist=true", false),
+        ("PUT", "/k", "refresh=true&ttl=9&prevExist=true", true),
+        ("PUT", "/k", "refresh=true&ttl=9&prevValue=free", true),
+        ("PUT", "/k", "refresh=true&ttl=9&prevIndex=2", false),
+        ("PUT", "/k", "value=1&prevExist=true&prevValue=free", false),
+        ("PUT", "/new", "dir=true&prevExist=false", false), ("PUT", "", "dir=true&ttl=9&prevExist=true", true),
         ("POST", "", "value=1", false), ("POST", "/queue", "dir=true", false),
         ("DELETE", "/k", "prevValue=free", false), ("DELETE", "/k", "prevIndex=2", false),
     ]
 
     private func answer(
-        _ write: (method: String, key: String, form: String, isPlain: Bool), below directory: String, gossips: Bool
+        _ write: (method: String, key: String, form: String, isPlain: Bool), below directory: String, gossips: Bool,
+        comparesLocally: Bool = false
     ) async throws -> (text: String, refused: Int) {
         var configuration = EtcdV3Configuration()
         configuration.hasSeveralMembers = gossips
+        configuration.comparesLocally = comparesLocally
         let door = try V3Door(configuration: configuration)
         let handler = EtcdHTTPHandler(keyspace: door.keyspace, v3: door.v3)
         try door.put("\(directory)/k", "free")
@@ -38,20 +42,22 @@ struct ComparisonTests {
         return ("\(reply.status.code) \(String(decoding: bytes, as: UTF8.self))", handler.counters.locksRefused)
     }
 
-    @Test("Names are compared by each node, all else by none that gossips", arguments: writes.indices)
+    @Test("A gossiping node rejects conditions that could elect two winners", arguments: writes.indices)
     func refusal(index: Int) async throws {
         let write = Self.writes[index]
         for directory in ["/locks", "/skydns/local/skydns/web"] {
             let lone = try await answer(write, below: directory, gossips: false)
             #expect(lone.text.hasPrefix("20") && lone.refused == 0, "\(write)")
+            let local = try await answer(write, below: directory, gossips: true, comparesLocally: true)
+            #expect(local == lone, "\(write)")
             let cluster = try await answer(write, below: directory, gossips: true)
             guard directory == "/locks" && !write.isPlain else {
                 #expect(cluster == lone, "\(write)")
                 continue
             }
-            let cause = "\"cause\":\"regdns: locks and elections need --store etcd\",\"index\":2"
+            let cause = "\"cause\":\"\(ComparisonRule.refusal)\",\"index\":2"
             #expect(cluster.text == "412 {\"errorCode\":101,\"message\":\"Compare failed\",\(cause)}\n", "\(write)")
-            #expect(cluster.refused == 1)
+            #expect(cluster.refused == 1 && cluster.text.contains("--etcd-compare local"))
         }
     }
 }

@@ -14,6 +14,21 @@ struct TenantTests {
         }
     }
 
+    @Test("One tenant cannot take all event streams")
+    func eventStreamShare() async throws {
+        var limits = RegistryLimits()
+        limits.hasTenants = true
+        var feed = EventFeed.Settings()
+        feed.streams = 8
+        let bench = try Bench(limits: limits, feed: feed, authenticator: ByName())
+        var streams: [HTTPAnswer] = []
+        for _ in 0..<8 { streams.append(await get("events", "a", of: bench)) }
+        #expect(streams.count { $0.status == .ok } == 4 && bench.counters.total(.streamRefused) == 4)
+        #expect(await get("events", "b", of: bench).status == .ok)
+        streams.removeAll()
+        #expect(await get("events", "a", of: bench).status == .ok)
+    }
+
     private func get(_ path: String, _ tenant: String, of bench: Bench) async -> HTTPAnswer {
         await bench.ask(.get, "/api/v1/" + path, headers: [.authorization: "Bearer " + tenant])
     }

@@ -42,6 +42,13 @@ struct GossipSettingsTests {
         #expect(!choice.allowsSkew && !choice.preservation)
     }
 
+    @Test("--etcd-compare is safe unless it is set to local")
+    func etcdCompare() throws {
+        #expect(try !settings([:]).etcdComparesLocally)
+        #expect(try settings(["etcd-compare": ["local"]]).etcdComparesLocally)
+        #expect(failure(["etcd-compare": ["global"]])?.contains("local") == true)
+    }
+
     @Test("Every setting of the cluster arrives")
     func all() async throws {
         let choice = try choice([

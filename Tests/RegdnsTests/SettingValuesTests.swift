@@ -46,7 +46,7 @@ struct SettingValuesTests {
             catalog-consul catalog-consul-ca catalog-consul-cert catalog-consul-key catalog-consul-token-file
             catalog-ssdp-urns catalog-ssdp-search sync gossip-profile gossip-dialect consul-domain consul-datacenter
             trusted-proxies insecure log-level log-format lame-duck cluster-name min-peers allow-skew preservation
-            gossip-epoch etcd-advertise join-timeout cluster-size udp-size udp-size-local
+            gossip-epoch etcd-advertise etcd-compare join-timeout cluster-size udp-size udp-size-local
             query-log query-log-file zone metrics dnstap
             traces traces-ca traces-cert traces-key traces-service traces-sample
             """.split { $0 == " " || $0 == "\n" }.map(String.init)

@@ -1,4 +1,5 @@
 import HTTPServer
+import RegistryStore
 
 /// How clients wait for another answer.
 extension ChangeIndex {
@@ -23,6 +24,8 @@ extension ChangeIndex {
         // Who comes back after a change mostly does so with many others, and goes on waiting.
         var news = try settled(question, topics, look, isShared: request.wait != nil)
         if let wait = request.wait, wait.index == news.number {
+            guard let slot = waitingSlot(for: request.namespace) else { throw tooManyWait }
+            defer { withExtendedLifetime(slot) {} }
             // Clients that all began at one moment do not all come back at one moment.
             let end = ContinuousClock.now + wait.time + wait.time * Double.random(in: 0...0.0625)
             while news.number == wait.index, !Task.isCancelled, .now < end {

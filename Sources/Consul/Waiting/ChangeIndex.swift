@@ -68,13 +68,22 @@ final class ChangeIndex: Sendable {
     private let state: Mutex<State>
     /// Requests that may wait at once; more are refused.
     let waitingMax: Int
+    private let share: TenantShare
     let hash = AnswerHash()
 
     init(registry: Registry, waitingMax: Int) {
         self.registry = registry
         self.waitingMax = waitingMax
+        share = TenantShare(registry.limits)
         let revision = registry.revision
         state = Mutex(State(position: revision, floor: revision))
+    }
+
+    /// Reserves one of the tenant's blocking queries; nil, and counted as refused, if its share is used up.
+    func waitingSlot(for tenant: Namespace) -> TenantShare.Slot? {
+        let slot = share.slot(for: tenant, limit: waitingMax)
+        if slot == nil { state.withLock { $0.refused += 1 } }
+        return slot
     }
 
     /// Changes read from the store at once.
@@ -263,7 +272,7 @@ extension ChangeIndex {
             }
             guard let node = NodeRecord.name(ofKey: change.key) else { return [] }
             return [.node(tenant, node), .nodes(tenant), .everything(tenant)]
-        case .definitions, .directories, .settings: return []
+        case .definitions, .directories, .settings, .leaseAliases: return []
         }
     }
 

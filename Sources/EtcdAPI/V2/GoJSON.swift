@@ -13,6 +13,8 @@ struct GoJSON {
         bytes.reserveCapacity(capacity)
     }
 
+    mutating func reserve(_ capacity: Int) { bytes.reserveCapacity(capacity) }
+
     /// Punctuation and member names of this module, taken as they are.
     mutating func raw(_ text: String) { bytes.append(contentsOf: text.utf8) }
 

@@ -81,9 +81,17 @@ struct KeysRequest {
     ) -> EtcdAnswer {
         switch result {
         case .success(let event):
+            // Only listings can be too large: a write that was applied is always reported as such.
+            let limit = action == .get ? keyspace.shared.responseBytes : .max
+            guard let body = event.json(withNodes: withNodes, limit: limit) else {
+                return answer(.failure(.responseTooLarge(limit: limit, index: event.index)), action, withNodes)
+            }
             keyspace.statistics.count(action, succeeded: true)
-            return answer(event, withNodes: withNodes)
+            return EtcdAnswer(
+                status: event.isCreation ? 201 : 200, contentType: .json, fields: fields(index: event.index),
+                body: body)
         case .failure(let error):
+            if action == .get, error.code == .tooLarge { metrics.count { $0.responsesOverLimit += 1 } }
             keyspace.statistics.count(action, succeeded: false)
             return refusal(error)
         }
@@ -168,12 +176,6 @@ struct KeysRequest {
         case .delete: return .delete(key, directory: parameters.directory, recursive: parameters.recursive)
         case .get, .expire: return nil
         }
-    }
-
-    private func answer(_ event: KeyspaceEvent, withNodes: Bool) -> EtcdAnswer {
-        EtcdAnswer(
-            status: event.isCreation ? 201 : 200, contentType: .json, fields: fields(index: event.index),
-            body: event.json(withNodes: withNodes))
     }
 
     private func fields(index: Int64) -> [(FieldName, String)] {

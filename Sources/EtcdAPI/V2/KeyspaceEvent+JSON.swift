@@ -4,16 +4,25 @@ extension KeyspaceEvent {
     /// The event as etcd writes it: fields in its order, empty ones left out, a line end at the end.
     ///
     /// - Parameter withNodes: false for a write that asked for no value on success.
-    func json(withNodes: Bool = true) -> [UInt8] {
+    func json(withNodes: Bool = true) -> [UInt8] { encoded(withNodes: withNodes, limit: .max) }
+
+    /// Like `json(withNodes:)`, but stops writing and returns nil once the output exceeds `limit` bytes.
+    func json(withNodes: Bool, limit: Int) -> [UInt8]? {
+        let bytes = encoded(withNodes: withNodes, limit: limit)
+        return bytes.count > limit ? nil : bytes
+    }
+
+    /// The result is incomplete if it is longer than `limit`.
+    private func encoded(withNodes: Bool, limit: Int) -> [UInt8] {
         var json = GoJSON()
         json.raw("{\"action\":\"\(action.rawValue)\"")
         if withNodes {
             json.raw(",\"node\":")
-            json.node(node)
+            json.node(node, limit: limit)
             if let previous {
                 json.raw(",\"prevNode\":")
                 // A cluster can say that the time is over before this node's clock does.
-                json.node(previous, isOver: action == .expire)
+                json.node(previous, isOver: action == .expire, limit: limit)
             }
         }
         json.raw("}\n")
@@ -22,7 +31,7 @@ extension KeyspaceEvent {
 }
 
 extension GoJSON {
-    fileprivate mutating func node(_ node: KeyspaceNode, isOver: Bool = false) {
+    fileprivate mutating func node(_ node: KeyspaceNode, isOver: Bool = false, limit: Int) {
         var separator = "{"
         func member(_ name: String) -> String {
             defer { separator = "," }
@@ -59,8 +68,11 @@ extension GoJSON {
             raw(member("nodes"))
             var comma = "["
             for child in children {
+                guard bytes.count <= limit else { return }
+                // Growing a large buffer copies it and doubles the peak. Reserved pages cost nothing until written.
+                if bytes.count > limit / 16 { reserve(limit + limit / 16) }
                 raw(comma)
-                self.node(child)
+                self.node(child, limit: limit)
                 comma = ","
             }
             raw("]")

@@ -19,7 +19,7 @@ struct V2Error: Error, Equatable {
         case refreshWithoutTTL = 212
         case internalError = 300
         case historyCleared = 401
-        /// regdns: the request is larger than a limit of the registry or of this door.
+        /// regdns: the request, or the response to it, exceeds a size limit.
         case tooLarge = 602
         /// regdns: the server is as busy as it may be; the same request may do later.
         case overloaded = 603
@@ -43,6 +43,14 @@ struct V2Error: Error, Equatable {
 
     init(_ code: Code, cause: String, index: Int64 = 0) {
         self.init(code, cause: Array(cause.utf8), index: index)
+    }
+
+    /// The error for a listing that no retry can make succeed.
+    static func responseTooLarge(limit: Int, index: Int64) -> V2Error {
+        V2Error(
+            .tooLarge,
+            cause: "response: more than \(limit) bytes; request less: list a subdirectory, omit recursive, "
+                + "or page through the keys with the v3 API", index: index)
     }
 
     var message: String {

@@ -34,7 +34,7 @@ struct CompareRule: Sendable {
     }
 
     /// The number compared with: that of the target, 0 when another or none is given.
-    private var number: Int64 {
+    var number: Int64 {
         switch (compare.target, compare.targetUnion) {
         case (.version, .version(let number)?), (.create, .createRevision(let number)?),
             (.mod, .modRevision(let number)?), (.lease, .lease(let number)?):

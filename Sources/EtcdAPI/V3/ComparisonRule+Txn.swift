@@ -1,60 +1,122 @@
 import EtcdMessages
 import FoundationEssentials
+import GRPC
 import RegistryStore
 
 extension V3Context {
-    /// What may be compared here, over v2 as well.
+    /// The rule for conditional writes on this node, for both v2 and v3.
     var comparisons: ComparisonRule {
-        configuration.hasSeveralMembers ? ComparisonRule(gossipingWith: registry.layout) : .lone
+        guard configuration.hasSeveralMembers else { return .lone }
+        return ComparisonRule(gossipingWith: registry.layout, comparesLocally: configuration.comparesLocally)
     }
 }
 
 extension ComparisonRule {
-    /// Whether a transaction excludes nobody, or may be decided here: what it compares, and what it writes because of
-    /// that, must be covered.
-    func allows(_ request: EtcdTxnRequest) -> Bool { self == .lone || allows(request, under: Conditions()) }
+    /// The error for a transaction that this node must not evaluate; nil if it may.
+    func refusal(of request: EtcdTxnRequest) -> GRPCStatus? {
+        if self == .lone { return nil }
+        if isLock(request, absent: []) { return .locksRefused }
+        return comparesLocally || isSafe(request, under: Conditions()) ? nil : .comparisonRefused
+    }
 
-    /// What the transactions around an operation compare.
+    // MARK: Locks
+
+    /// Recognises the locks of etcd's client libraries: a leased key that must not exist yet, and that is either named
+    /// after its lease (Go) or not a service key (Python).
+    ///
+    /// - Parameter absent: the keys whose absence the enclosing transactions test.
+    private func isLock(_ request: EtcdTxnRequest, absent: Set<Data>) -> Bool {
+        let tested = absent.union(request.compare.filter { $0.expectedExistence == false }.map(\.key))
+        return request.success.contains { isLock($0, absent: tested) }
+            || request.failure.contains { isLock($0, absent: absent) }
+    }
+
+    private func isLock(_ operation: EtcdRequestOp, absent: Set<Data>) -> Bool {
+        switch operation.request {
+        case .requestTxn(let inner): return isLock(inner, absent: absent)
+        case .requestPut(let put) where put.lease != 0 && absent.contains(put.key):
+            let suffix = KeyQueue.key(of: put.lease, in: Data())
+            return put.key.suffix(suffix.count) == suffix || !covers(KeyRange(key: put.key, end: Data()))
+        default: return false
+        }
+    }
+
+    // MARK: Other conditions
+
+    /// What an operation's execution depends on.
     private struct Conditions {
-        var exist = false
-        /// Keys that must be absent.
-        var absent: Set<Data> = []
+        /// A service key's value, revision or lease.
+        var comparesServiceKey = false
+        /// The absence of a service key, or of another key.
+        var needsAbsentServiceKey = false
+        var needsAbsentOtherKey = false
+        /// Keys that must exist and that a branch with a put must not delete: that would claim them.
+        var claimable: [KeyRange] = []
+    }
 
-        mutating func add(_ compares: [EtcdCompare]) {
-            exist = exist || !compares.isEmpty
-            absent.formUnion(compares.filter(Self.demandsAbsence).map(\.key))
-        }
+    private func isSafe(_ request: EtcdTxnRequest, under outer: Conditions) -> Bool {
+        let isTestable = request.compare.allSatisfy { $0.expectedExistence != nil || covers($0.keys) }
+        return isTestable
+            && isSafe(request.success, of: request, succeeded: true, under: outer)
+            && isSafe(request.failure, of: request, succeeded: false, under: outer)
+    }
 
-        private static func demandsAbsence(_ compare: EtcdCompare) -> Bool {
-            guard compare.result == .equal else { return false }
-            switch (compare.target, compare.targetUnion) {
-            case (.create, .createRevision(0)?), (.create, nil), (.version, .version(0)?), (.version, nil): return true
-            default: return false
+    /// Checks one branch. A put that depends on a key being absent is how locks are acquired; one that depends on a key
+    /// being present succeeds for every client.
+    private func isSafe(
+        _ branch: [EtcdRequestOp], of request: EtcdTxnRequest, succeeded: Bool, under outer: Conditions
+    ) -> Bool {
+        var conditions = outer
+        let hasPut = !request.compare.isEmpty && Self.containsPut(branch)
+        for compare in request.compare {
+            let isServiceKey = covers(compare.keys)
+            switch compare.expectedExistence.map({ $0 == succeeded }) {
+            case nil: conditions.comparesServiceKey = true
+            case false? where isServiceKey: conditions.needsAbsentServiceKey = true
+            case false?: conditions.needsAbsentOtherKey = true
+            case true?: if hasPut, !isServiceKey { conditions.claimable.append(compare.keys) }
             }
+        }
+        return branch.allSatisfy { isSafe($0, under: conditions) }
+    }
+
+    private func isSafe(_ operation: EtcdRequestOp, under conditions: Conditions) -> Bool {
+        switch operation.request {
+        case .requestTxn(let inner): return isSafe(inner, under: conditions)
+        case .requestPut(let put):
+            if conditions.needsAbsentOtherKey { return false }
+            guard conditions.comparesServiceKey || conditions.needsAbsentServiceKey else { return true }
+            return covers(KeyRange(key: put.key, end: Data()))
+        case .requestDeleteRange(let delete):
+            let keys = KeyRange(key: delete.key, end: delete.rangeEnd)
+            return (!conditions.comparesServiceKey || covers(keys))
+                && conditions.claimable.allSatisfy { $0.common(with: keys) == nil }
+        case .requestRange, nil: return true
         }
     }
 
-    private func allows(_ request: EtcdTxnRequest, under conditions: Conditions) -> Bool {
-        guard request.compare.allSatisfy({ covers(KeyRange(key: $0.key, end: $0.rangeEnd)) }) else { return false }
-        var conditions = conditions
-        conditions.add(request.compare)
-        return (request.success + request.failure).allSatisfy { operation in
+    private static func containsPut(_ operations: [EtcdRequestOp]) -> Bool {
+        operations.contains { operation in
             switch operation.request {
-            case .requestTxn(let inner): allows(inner, under: conditions)
-            case .requestPut(let put):
-                !conditions.exist
-                    || covers(KeyRange(key: put.key, end: Data()))
-                        && !(conditions.absent.contains(put.key) && Self.isQueued(put))
-            case .requestDeleteRange(let delete):
-                !conditions.exist || covers(KeyRange(key: delete.key, end: delete.rangeEnd))
-            case .requestRange, nil: true
+            case .requestPut: true
+            case .requestTxn(let inner): containsPut(inner.success) || containsPut(inner.failure)
+            default: false
             }
         }
     }
+}
 
-    /// Whether a key is named by its lease, as the locks and elections of etcd's Go client are: no service is.
-    private static func isQueued(_ put: EtcdPutRequest) -> Bool {
-        let end = KeyQueue.key(of: put.lease, in: Data())
-        return put.lease != 0 && put.key.suffix(end.count) == end
+extension EtcdCompare {
+    fileprivate var keys: KeyRange { KeyRange(key: key, end: rangeEnd) }
+
+    /// True if the comparison holds exactly when the key exists, false if exactly when it does not, nil for any other
+    /// comparison. An absent key has version and revisions 0; those of an existing key are at least 1.
+    fileprivate var expectedExistence: Bool? {
+        guard target == .version || target == .create || target == .mod else { return nil }
+        switch (result, CompareRule(self).number) {
+        case (.greater, 0), (.notEqual, 0): return true
+        case (.equal, 0), (.less, 1): return false
+        default: return nil
+        }
     }
 }

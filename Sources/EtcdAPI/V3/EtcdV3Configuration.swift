@@ -3,6 +3,8 @@ package struct EtcdV3Configuration: Sendable {
     /// Whether this node gossips, also while no other member is there: what it gave out alone, the next one would give
     /// out again. Locks and elections, which only one truth could keep, are refused then.
     package var hasSeveralMembers = false
+    /// Whether a gossiping node evaluates conditions on all keys against its own state (`--etcd-compare local`).
+    package var comparesLocally = false
     /// The shortest lease, in seconds; shorter ones are lengthened to it. etcd's: one and a half election timeouts.
     package var leaseSecondsMin: Int64 = 2
     /// Watches over all streams; more are answered with `canceled`.

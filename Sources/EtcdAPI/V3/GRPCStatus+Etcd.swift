@@ -26,7 +26,8 @@ extension GRPCStatus {
     static let ofDefaultTenant = GRPCStatus(
         .failedPrecondition,
         "regdns: with --store etcd the v3 API is the cluster's, which knows no tenants; use v2 or the admin API")
-    static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.refusal)
+    static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.lockRefusal)
+    static let comparisonRefused = GRPCStatus(.failedPrecondition, ComparisonRule.refusal)
 
     /// What a refusal of the store is to a v3 client.
     init(_ error: RegistryError) {

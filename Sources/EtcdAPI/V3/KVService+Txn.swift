@@ -7,9 +7,9 @@ extension KVService {
     func txn(_ request: EtcdTxnRequest, bytes: Int = 0) throws(GRPCStatus) -> EtcdTxnResponse {
         try TxnCheck.check(request)
         if !TxnCheck.isReadOnly(request) { try Self.check(bytes: bytes) }
-        if !context.comparisons.allows(request) {
+        if let refusal = context.comparisons.refusal(of: request) {
             context.metrics.count { $0.locksRefused += 1 }
-            throw .locksRefused
+            throw refusal
         }
         let steps = [try step(request)]
         let (results, receipt): ([StepResult], Receipt)

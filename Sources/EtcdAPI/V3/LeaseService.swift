@@ -15,17 +15,19 @@ struct LeaseService: Sendable {
     func grant(_ request: EtcdLeaseGrantRequest) throws(GRPCStatus) -> EtcdLeaseGrantResponse {
         guard request.ttl <= Self.secondsMax else { throw .leaseTooLong }
         let seconds = max(request.ttl, context.configuration.leaseSecondsMin)
-        let lease: LeaseInfo
+        var response = EtcdLeaseGrantResponse()
         do throws(RegistryError) {
-            let number = request.id == 0 ? ownNumber() : request.id
-            lease = try registry.grantLease(
-                id: number.map(context.leaseID), milliseconds: seconds * 1000, in: context.namespace)
+            if let number = request.id == 0 ? ownNumber() : request.id {
+                try context.leaseNumbers.grant(number, milliseconds: seconds * 1000, in: registry)
+                response.id = number
+            } else {
+                let lease = try registry.grantLease(id: nil, milliseconds: seconds * 1000, in: context.namespace)
+                response.id = context.leaseNumber(lease.id)
+            }
         } catch {
             throw GRPCStatus(error)
         }
-        var response = EtcdLeaseGrantResponse()
         response.header = context.header()
-        response.id = context.leaseNumber(lease.id)
         response.ttl = seconds
         return response
     }

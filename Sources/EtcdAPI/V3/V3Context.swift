@@ -1,4 +1,3 @@
-import Basics
 import EtcdMessages
 import GRPC
 import RegistryStore
@@ -15,14 +14,11 @@ final class V3Context: Sendable {
     /// to can still be read and watched from, as in etcd, so the feed keeps that revision.
     private let clientCompaction = Atomic<Int64>(0)
 
-    /// What tells the lease ids of this tenant from those of others (`leaseID`); 0 for the default one.
-    private let leaseMask: Int64
+    let leaseNumbers: LeaseNumbers
 
     init(keyspace: Keyspace, configuration: EtcdV3Configuration) {
         self.keyspace = keyspace
-        leaseMask =
-            keyspace.namespace == .default
-            ? 0 : Int64(bitPattern: FNV1a(keyspace.namespace.tenant.utf8).value & (1 << LeaseService.idBits - 1))
+        leaseNumbers = LeaseNumbers(of: keyspace.namespace, in: keyspace.registry)
         self.configuration = configuration
         memberID = Keyspace.identifier(of: "member " + keyspace.registry.node)
         headerIDs = WireHeader.ids(clusterID: keyspace.clusterID, memberID: memberID)
@@ -56,9 +52,8 @@ final class V3Context: Sendable {
 
     // MARK: Leases
 
-    /// The store's id of the lease that clients know by a number. Between nodes ids travel without their tenants, so
-    /// that one number chosen by two tenants must be two ids. A node's mark in the number is in the id as well.
-    func leaseID(_ number: Int64) -> LeaseID { LeaseID(masked(number)) }
+    /// The store's ID for the lease that this tenant's clients know by a number.
+    func leaseID(_ number: Int64) -> LeaseID { leaseNumbers.id(of: number) }
 
     /// The keys that are bound to a lease of this tenant; none when it has no such lease.
     func keys(ofLease number: Int64) -> [[UInt8]] {
@@ -66,10 +61,7 @@ final class V3Context: Sendable {
     }
 
     /// The number by which clients know a lease; 0 for none.
-    func leaseNumber(_ id: LeaseID?) -> Int64 { id.map { masked($0.rawValue) } ?? 0 }
-
-    /// Its own inverse. 0 is no lease, and stays so.
-    private func masked(_ number: Int64) -> Int64 { number == 0 || number == leaseMask ? number : number ^ leaseMask }
+    func leaseNumber(_ id: LeaseID?) -> Int64 { id.map(leaseNumbers.number(of:)) ?? 0 }
 
     // MARK: The past
 

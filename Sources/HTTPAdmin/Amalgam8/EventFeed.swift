@@ -9,7 +9,7 @@ package import RegistryStore
 /// bounded; each reads the store's feed at its own pace, so a slow client costs no buffer.
 package struct EventFeed: Sendable {
     package struct Settings: Sendable {
-        /// Open streams at most; more are answered 503.
+        /// The maximum number of open streams, of which each tenant gets a share; further requests get 503.
         package var streams = 256
         /// A comment is sent when nothing else was for so long.
         package var heartbeat: Duration = .seconds(15)
@@ -22,6 +22,7 @@ package struct EventFeed: Sendable {
     private let counters: HTTPCounters
     private let settings: Settings
     private let names: DNSNames?
+    private let share: TenantShare
 
     package init(
         registry: Registry, counters: HTTPCounters, settings: Settings = Settings(), names: DNSNames? = nil
@@ -30,6 +31,7 @@ package struct EventFeed: Sendable {
         self.counters = counters
         self.settings = settings
         self.names = names
+        share = TenantShare(registry.limits)
     }
 
     func answer(_ invocation: Invocation) throws(APIError) -> HTTPAnswer {
@@ -46,6 +48,12 @@ package struct EventFeed: Sendable {
             revision = registry.meaning(ofRevision: last) == .unknown ? -1 : last
             isResumed = true
         }
+        guard let slot = share.slot(for: invocation.namespace, limit: settings.streams) else {
+            counters.count(.streamRefused)
+            throw APIError(
+                .serviceUnavailable, "Too many event streams",
+                detail: "this namespace has used its share of the node's \(settings.streams) streams; close one first")
+        }
         let place = try StreamPlace(counters, bound: settings.streams)
         let (start, resumed) = (revision, isResumed)
         return HTTPAnswer(
@@ -53,7 +61,7 @@ package struct EventFeed: Sendable {
             headers: EventText.headers,
             body: .stream { send in
                 try await run(invocation.namespace, service, from: start, isResumed: resumed, send: send)
-                _ = place
+                withExtendedLifetime((place, slot)) {}
             })
     }
 

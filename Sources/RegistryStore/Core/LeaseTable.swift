@@ -23,8 +23,8 @@ struct LeaseTable {
     var isRestoring = false
     /// Leases whose id does not tell the slot: granted ones and those of other nodes.
     private var granted: [Int64: UInt32] = [:]
-    /// The granted leases of other tenants than the default one. What has one key is its key's tenant's.
-    private var tenants = OrderedTree<TenantLeaseOrder>()
+    /// The tenant of each granted lease. A single-entry lease belongs to the tenant of its entry.
+    private(set) var tenants = LeaseTenants()
     /// Names of nodes that count leases; the first is this node's.
     private var homeNames: HomeNames
     private var nextSerial: UInt64
@@ -77,7 +77,7 @@ struct LeaseTable {
     /// Whose a lease is: a namespace of its tenant.
     func namespace(_ slot: UInt32) -> Namespace {
         guard isShared(slot) else { return owner(slot).first?.namespace ?? .default }
-        return tenants.isEmpty ? .default : tenants.find(TenantLeaseOrder.probe(id(slot)))?.namespace ?? .default
+        return tenants.tenant(of: id(slot))
     }
 
     /// The name of this node.
@@ -184,7 +184,7 @@ struct LeaseTable {
         owners[index] = .nobody
         if shared || id != nil && !isOldPlace { granted[chosen] = slot }
         if shared { touched?.insert(chosen) }
-        if shared { give(slot, to: namespace) }
+        if shared { tenants.insert(LeaseID(chosen), of: namespace) }
         return slot
     }
 
@@ -199,11 +199,8 @@ struct LeaseTable {
 
     /// Makes a granted lease the namespace's tenant's.
     mutating func give(_ slot: UInt32, to namespace: Namespace) {
-        if !namespace.isOfSameTenant(as: .default) {
-            tenants.insert(TenantLease(id: id(slot), namespace: namespace.with(.registrations)))
-        } else if !tenants.isEmpty {
-            tenants.remove(TenantLeaseOrder.probe(id(slot)))
-        }
+        tenants.remove(id(slot))
+        tenants.insert(id(slot), of: namespace)
     }
 
     /// Ends a lease. Its deadline stays readable until the slot is used again, which happens as late as possible.
@@ -215,7 +212,7 @@ struct LeaseTable {
         if isHome(slot) { ownCount -= 1 }
         if isShared(slot) {
             touched?.insert(ids[index])
-            give(slot, to: .default)
+            tenants.remove(id(slot))
         }
         if granted[ids[index]] == slot { granted[ids[index]] = nil }
         ids[index] = 0
@@ -304,6 +301,7 @@ struct LeaseTable {
     func checkInvariants() -> String? {
         let used = ids.indices.filter { ids[$0] != 0 }.map { UInt32($0) }
         if used.count(where: { isHome($0) }) != ownCount { return "the number of own leases is wrong" }
+        if used.count(where: { isShared($0) }) != tenants.total { return "the number of granted leases is wrong" }
         let preserved = used.filter { deadlines.isPreserved($0) }
         let isSame =
             Set(preserved.filter { isHome($0) }) == ownPreserved

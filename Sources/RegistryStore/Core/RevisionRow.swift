@@ -32,6 +32,9 @@ struct RevisionRow: Sendable {
     private var unixMilliseconds: (@Sendable () -> Int64)?
     /// Stretches that are remembered: a client that was away for more restarts reads anew.
     private static let stretchesMax = 64
+    /// How many of the newest stretches were started for clients, and the limit on that number.
+    private var clientStretches = 0
+    private static let clientStretchesMax = 4
 
     /// Whether the numbers are those of a cluster.
     var followsClock: Bool { unixMilliseconds != nil }
@@ -89,7 +92,25 @@ struct RevisionRow: Sendable {
         begin(after: max(number, last), last: last, mark: stretches.last?.mark ?? 0)
     }
 
+    /// Like `leap`, at a client's request. Beyond a few such leaps the oldest of their gaps is closed, so that clients
+    /// cannot evict the stretches that hold other clients' history. No write was lost in such a gap.
+    mutating func leapForClient(above number: Int64, last: Int64) -> Int64 {
+        var count = clientStretches
+        if count == Self.clientStretchesMax {
+            let oldest = stretches.count - count
+            if oldest > 0 {
+                let merged = stretches.remove(at: oldest)
+                stretches[oldest - 1].last = merged.last
+            }
+            count -= 1
+        }
+        let first = leap(above: number, last: last)
+        clientStretches = count + 1
+        return first
+    }
+
     private mutating func begin(after number: Int64, last: Int64, mark: UInt8) -> Int64 {
+        clientStretches = 0
         if let open = stretches.indices.last { stretches[open].last = last }
         stretches.append(RevisionStretch(first: number, last: nil, mark: mark))
         let first = next(after: number)
@@ -101,6 +122,7 @@ struct RevisionRow: Sendable {
     /// Takes over the row of an earlier process, to go on with its mark until there is another.
     mutating func restore(_ stretches: [RevisionStretch], unixMilliseconds: @escaping @Sendable () -> Int64) {
         self.stretches = stretches
+        clientStretches = 0
         self.unixMilliseconds = (stretches.last?.mark ?? 0) == 0 ? nil : unixMilliseconds
     }
 }
@@ -176,6 +198,12 @@ enum CommonRevisions {
     static func greatestBelieved(unixMilliseconds: Int64) -> Int64 {
         let second = seconds(at: unixMilliseconds)
         return start(of: second + (secondsMax - second) / 2, .max)
+    }
+
+    /// The greatest revision that a tenant other than the default one can advance the counter past: one hour ahead of
+    /// the clock, which covers clock skew and write bursts on other nodes.
+    static func greatestForTenants(unixMilliseconds: Int64) -> Int64 {
+        start(of: min(seconds(at: unixMilliseconds) + 3_600, secondsMax), .max)
     }
 
     /// A number of the same form as `revision`, a cluster's or that of a node alone, that follows from the clock: above

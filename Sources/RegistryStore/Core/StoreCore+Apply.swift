@@ -184,14 +184,7 @@ extension StoreCore {
         let growth = current.cost - (previous?.cost ?? 0)
         if growth > 0 { try Validation.bound("memory_bytes", entryBytes + growth, limits.maxMemoryBytes) }
         if previous == nil { try Validation.bound("entries", entryCount + 1, limits.maxEntries) }
-        // What a catalog brings takes nobody's room.
-        if limits.namespaceCapacity >= 0, current.isCounted, previous?.isCounted != true {
-            let count = index.byID.count - catalogs.count(in: index.namespace)
-            try Validation.bound("namespace_capacity", count + 1, limits.namespaceCapacity)
-        }
-        if limits.namespaceCapacity >= 0, previous == nil, index.namespace.kind == .definitions {
-            try Validation.bound("namespace_capacity", index.byKey.count + 1, limits.namespaceCapacity)
-        }
+        try checkQuotas(for: current, over: previous, in: index)
     }
 
     // MARK: Leases of puts
@@ -257,11 +250,6 @@ extension StoreCore {
         guard let previous, previous.lease != nil, !leases.isShared(previous.deadlineSlot) else { return }
         batch.ended.append(previous.deadlineSlot)
     }
-}
-
-extension Entry {
-    /// Whether it takes room in its namespace.
-    fileprivate var isCounted: Bool { isVisibleInstance && !isFromCatalog }
 }
 
 extension Intent {

@@ -21,6 +21,7 @@ extension StoreCore {
         if let problem = checkCatalogs() { return "catalogs: \(problem)" }
         if let problem = checkReplica() { return "replication: \(problem)" }
         if sums.entries != entryCount || sums.bytes != entryBytes { return "the sums of the entries are wrong" }
+        if namespaces.values.reduce(0, { $0 + $1.entryBytes }) != entryBytes { return "namespace sizes are wrong" }
         if sums.instances != instanceCount || sums.services != serviceCount { return "the sums of services are wrong" }
         if let problem = leases.checkInvariants() { return problem }
         for id in leases.allIDs(sharedOnly: true) {

@@ -224,7 +224,11 @@ extension StoreCore {
         if let slot = leases.slot(of: lease.id), leases.isShared(slot) == lease.isShared {
             // A lease of one entry cannot be shared by a second key, whatever a peer says. Its entry may have gone
             // within this batch, as when an expiry and its home's answer to that come together.
-            let isFree = lease.isShared || previous?.lease == lease.id || leases.owner(slot).isEmpty
+            // Two tenants may have been granted the same ID on different nodes; their keys never share the lease.
+            let isFree =
+                lease.isShared
+                ? leases.namespace(slot).isOfSameTenant(as: operation.namespace)
+                : previous?.lease == lease.id || leases.owner(slot).isEmpty
             guard isFree else { return (nil, LeaseDeadlines.none) }
             batch.ended.removeAll { $0 == slot }
             guard leases.takesHome(slot, of: version) else { return (lease.id, slot) }

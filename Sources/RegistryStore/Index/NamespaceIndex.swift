@@ -8,6 +8,8 @@ final class NamespaceIndex {
     private(set) var byService = OrderedTree<ServiceOrder>()
     /// Distinct service names.
     private(set) var serviceCount = 0
+    /// The estimated size of all entries, in bytes.
+    private(set) var entryBytes = 0
     private(set) var spellings = ServiceSpellings()
     /// By id, those who would be shown under it if another one were not. Few ids have any.
     private var waiting: [[UInt8]: WaitingClaims] = [:]
@@ -29,6 +31,7 @@ final class NamespaceIndex {
     ///
     /// - Parameter neighbour: an entry of this index that is probably of the same service.
     func replace(_ previous: Entry?, by current: Entry?, beside neighbour: Entry? = nil) {
+        entryBytes += (current?.cost ?? 0) - (previous?.cost ?? 0)
         if let previous { stopWaiting(previous) }
         guard let current else {
             if let previous {
@@ -59,6 +62,7 @@ final class NamespaceIndex {
         fileprivate var byService: OrderedTree<ServiceOrder>
         /// Services that have had no instance.
         fileprivate private(set) var newServices: [String] = []
+        fileprivate private(set) var addedBytes = 0
 
         /// For entries of new keys that are given in their order, each shown under the id that is its first choice, or
         /// not at all. The index may not change meanwhile.
@@ -81,6 +85,7 @@ final class NamespaceIndex {
                 last = service
                 if !byService.hasInstance(of: service) { newServices.append(service) }
             }
+            for entry in entries { addedBytes += entry.cost }
             byID = byID.with(all: ids)
             byService = listed.take()
             byKey = keys.take()
@@ -106,6 +111,7 @@ final class NamespaceIndex {
 
     func take(_ addition: Addition) {
         (byKey, byID, byService) = (addition.byKey, addition.byID, addition.byService)
+        entryBytes += addition.addedBytes
         serviceCount += addition.newServices.count
         for service in addition.newServices { spellings.insert(service) }
     }
@@ -119,6 +125,7 @@ final class NamespaceIndex {
         var shownCount = 0
         var isInOrder = true
         for entry in entries {
+            entryBytes -= entry.cost
             guard let service = entry.indexedService else { continue }
             shownCount += 1
             if let last = services.last {

@@ -14,6 +14,8 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         case consul = 0x63
         /// What operators have set for all nodes while they run.
         case settings = 0x6f
+        /// The store IDs of etcd leases whose usual ID was already taken by another tenant.
+        case leaseAliases = 0x6c
     }
 
     /// What stands for the namespace on disks and between nodes: different for any two.
@@ -39,7 +41,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
                 return
             }
             needsMark = true
-        case .definitions, .consul, .settings: needsMark = true
+        case .definitions, .consul, .settings, .leaseAliases: needsMark = true
         }
         text = needsMark ? String(decoding: [Self.mark, kind.rawValue], as: UTF8.self) + tenant : tenant
     }

@@ -115,6 +115,7 @@ struct StoreFilling: Sendable {
             return UInt32(leases.count - 1)
         }
         if leases[Int(slot)].lease.isShared != lease.isShared { isOdd = true }
+        if !leases[Int(slot)].namespace.isOfSameTenant(as: operation.namespace) { isOdd = true }
         if leases[Int(slot)].version < operation.version {
             leases[Int(slot)].lease = lease
             leases[Int(slot)].version = operation.version

@@ -19,6 +19,7 @@ extension Composition {
         let listening = ListeningAddresses()
         var configuration = EtcdV3Configuration()
         configuration.hasSeveralMembers = mark != nil
+        configuration.comparesLocally = settings.etcdComparesLocally
         let v3 =
             access == nil
             ? EtcdV3(

@@ -145,6 +145,7 @@ struct Composition: Sendable {
     private func makeRegistry() -> Registry {
         var limits = RegistryLimits()
         limits.namespaceCapacity = settings.namespaceCapacity
+        limits.hasTenants = !settings.access.isOpen
         return Registry(
             layout: settings.layout, node: settings.node,
             origin: .random(in: 1 ... .max), limits: limits, clock: clock,

@@ -145,6 +145,12 @@ enum ServerMetrics {
             counter(
                 "regdns_etcd_watches_cut_total", "Watches of etcd's v2 API ended, since their clients did not keep up.",
                 counters.watchesCut),
+            gauge(
+                "regdns_etcd_v2_history_bytes", "Memory held by the etcd v2 event histories of all tenants.",
+                counters.historyBytes),
+            counter(
+                "regdns_etcd_v2_responses_over_limit_total",
+                "etcd v2 reads rejected because the response would be too large.", counters.responsesOverLimit),
             counter(
                 "regdns_etcd_v2_locks_refused_total",
                 "Comparisons of etcd's v2 API refused, since a cluster without --store etcd cannot hold locks.",

@@ -16,7 +16,7 @@ enum RegistrySettings: SettingSection {
     static let namespaceCapacity = Setting(
         "namespace-capacity", "N", .integer(-1...Int.max), default: "-1",
         reloadable: true, variables: [DropInVariable("A8_NAMESPACE_CAPACITY")],
-        help: "Instances that a namespace may hold; -1 sets no bound.")
+        help: "Maximum instances in a namespace, and separately plain keys; -1 for no limit.")
     static let namespaceRate = Setting(
         "namespace-rate", "N", .integer(0...1_000_000), default: "0",
         reloadable: true, help: "Requests per second that a namespace may make over HTTP; 0 sets no bound.")

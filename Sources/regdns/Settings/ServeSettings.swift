@@ -14,6 +14,8 @@ struct ServeSettings: Sendable {
     let etcd: [SocketEndpoint]
     /// URLs for lists of members; empty: those that clients have called.
     let etcdAdvertise: [String]
+    /// Whether `--etcd-compare` is `local`.
+    let etcdComparesLocally: Bool
     /// Ports with `/metrics` alone.
     let metrics: [SocketEndpoint]
     /// Of the HTTP and the etcd port; nil: they speak without TLS.
@@ -112,6 +114,7 @@ struct ServeSettings: Sendable {
         http = Self.endpoints(values.list(ListenerSettings.http))
         etcd = Self.endpoints(values.list(ListenerSettings.etcd))
         etcdAdvertise = values.list(ListenerSettings.etcdAdvertise)
+        etcdComparesLocally = values.value(ListenerSettings.etcdCompare) == "local"
         metrics = Self.endpoints(values.list(ListenerSettings.metrics))
         tls = try ListenerTLS(values)
 

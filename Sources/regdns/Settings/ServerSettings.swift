@@ -26,6 +26,9 @@ enum ListenerSettings: SettingSection {
     static let etcdAdvertise = Setting(
         "etcd-advertise", "URL", .clientURL, note: "the address that the client has called", list: true,
         help: "Where etcd's clients are told to call this node, as http://HOST:PORT.")
+    static let etcdCompare = Setting(
+        "etcd-compare", "safe|local", .choice("safe", "local"), default: "safe",
+        help: "With --gossip: reject conditional etcd writes that could have two winners, or evaluate them locally.")
     static let metrics = Setting(
         "metrics", "IP:PORT", .listen, default: "off", list: true,
         help: "A port with /metrics alone, for everybody who reaches it, without TLS.")
@@ -45,7 +48,8 @@ enum ListenerSettings: SettingSection {
         help: "Proxies that are believed when they say that a client came by https (X-Forwarded-Proto).")
 
     static let settings = [
-        dns.spec, dnsThreads.spec, dnsXDP.spec, dnsTLS.spec, http.spec, etcd.spec, etcdAdvertise.spec, metrics.spec,
+        dns.spec, dnsThreads.spec, dnsXDP.spec, dnsTLS.spec, http.spec, etcd.spec, etcdAdvertise.spec,
+        etcdCompare.spec, metrics.spec,
         tlsCertificate.spec, tlsKey.spec, tlsClientCA.spec, requireHTTPS.spec, trustedProxies.spec,
     ]
 }

@@ -10,6 +10,9 @@ import Testing
 struct V3LockTests {
     static let lease: Int64 = 0x1234_abcd
     static let name = "/skydns/local/skydns/web/1"
+    static let exists = EtcdCompare.compare("a", .version, .greater, .version(0))
+    /// The transactions that are rejected even with `--etcd-compare local`.
+    static let locks: Set = ["a lock", "a lock among names", "a lock among names, around"]
 
     /// What a transaction is, and whether a node that gossips may decide it.
     static let transactions: [(what: String, request: EtcdTxnRequest, isServed: Bool)] = [
@@ -27,7 +30,7 @@ struct V3LockTests {
             "a lock among names",
             .txn(if: [.absent("/skydns/l/1234abcd")], then: [.put("/skydns/l/1234abcd", lease: lease)]), false
         ),
-        ("version", .txn(if: [.compare("a", .version, .greater, .version(0))], then: [.put("a")]), false),
+        ("version", .txn(if: [.compare("a", .version, .greater, .version(1))], then: [.put("a")]), false),
         (
             "create revision", .txn(if: [.compare("a", .create, .notEqual, .createRevision(7))], then: [.put("a")]),
             false
@@ -36,13 +39,32 @@ struct V3LockTests {
         ("value", .txn(if: [.compare("a", .value, .equal, .value("free".data))], then: [.put("a")]), false),
         ("lease", .txn(if: [.compare("a", .lease, .equal, .lease(0))], then: [.put("a")]), false),
         ("who holds it", .txn(if: [.compare("a", .create, .equal, .createRevision(7))], then: [.range("a")]), false),
-        ("a comparison alone", .txn(if: [.absent("a")]), false),
-        ("what is done else", .txn(if: [.absent(name)], else: [.put("a")]), false),
+        ("absence without a write", .txn(if: [.absent("a")]), true),
+        ("a put if a name exists", .txn(if: [.absent(name)], else: [.put("a")]), true),
+        ("update if it exists", .txn(if: [exists], then: [.put("a", lease: lease)], else: [.range("a")]), true),
+        ("update unless it is absent", .txn(if: [.absent("a")], else: [.put("a", lease: lease)]), true),
+        (
+            "existence by revision",
+            .txn(
+                if: [
+                    .compare("a", .create, .greater, .createRevision(0)),
+                    .compare("b", .mod, .notEqual, .modRevision(0)),
+                ], then: [.put("a"), .delete("c")]), true
+        ),
+        ("delete if it exists", .txn(if: [exists], then: [.delete("a")]), true),
+        ("create unless it exists", .txn(if: [exists], else: [.put("a")]), false),
+        ("create unless it exists, nested", .txn(if: [exists], else: [.txn(then: [.put("a")])]), false),
+        ("existence and absence", .txn(if: [exists, .absent("b")], then: [.put("b")]), false),
+        ("claiming a token", .txn(if: [exists], then: [.delete("a"), .put("owner")]), false),
+        ("create by mod revision", .txn(if: [.compare("a", .mod, .equal, .modRevision(0))], then: [.put("a")]), false),
         ("more than the names", .txn(if: [.compare("/skydns/", to: "/skydns1", .mod, .less, .modRevision(9))]), false),
-        ("all keys from a name on", .txn(if: [.compare(name, to: "\0", .version, .equal, .version(0))]), false),
+        ("all keys from a name on", .txn(if: [.compare(name, to: "\0", .version, .equal, .version(1))]), false),
         ("a name beside the prefix", .txn(if: [.absent("/skydnsx")], then: [.put("/skydnsx")]), false),
         ("a name that guards a lock", .txn(if: [.absent(name)], then: [.put(name), .put("/locks/a")]), false),
-        ("a name that guards a removal", .txn(if: [.absent(name)], then: [.delete("/skydns", "/skyfall")]), false),
+        (
+            "a name that guards a removal",
+            .txn(if: [.compare(name, .mod, .equal, .modRevision(7))], then: [.delete("/skydns", "/skyfall")]), false
+        ),
         ("a lock that guards a name", .txn(if: [.absent("/locks/a")], then: [.put(name)]), false),
         ("within", .txn(then: [.txn(if: [.absent("a")], then: [.put("a")])]), false),
         ("around", .txn(if: [.absent(name)], then: [.txn(then: [.txn(then: [.put("a")])])]), false),
@@ -56,14 +78,17 @@ struct V3LockTests {
     @Test("What several nodes would decide differently is refused", arguments: transactions.indices)
     func refusal(index: Int) throws {
         let (what, request, isServed) = Self.transactions[index]
-        for hasSeveralMembers in [false, true] {
+        let isLock = Self.locks.contains(what)
+        for (hasSeveralMembers, comparesLocally) in [(false, false), (true, false), (true, true)] {
             var configuration = EtcdV3Configuration()
             configuration.hasSeveralMembers = hasSeveralMembers
+            configuration.comparesLocally = comparesLocally
             let door = try V3Door(configuration: configuration)
             _ = try door.grant(60, id: Self.lease)
             let before = door.registry.revision
-            if hasSeveralMembers && !isServed {
-                #expect(throws: GRPCStatus.locksRefused, "\(what)") { try door.v3.kv.txn(request) }
+            if hasSeveralMembers && (comparesLocally ? isLock : !isServed) {
+                let status: GRPCStatus = isLock ? .locksRefused : .comparisonRefused
+                #expect(throws: status, "\(what)") { try door.v3.kv.txn(request) }
                 #expect(door.registry.revision == before && door.v3.counters.locksRefused == 1, "\(what)")
             } else {
                 _ = try door.v3.kv.txn(request)

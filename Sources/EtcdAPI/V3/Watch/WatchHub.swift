@@ -37,7 +37,12 @@ final class WatchHub {
 
     /// Counts a watch in; false when there are too many.
     func admit() -> Bool {
-        guard count.add(bound: context.configuration.watchersMax) else { return false }
+        let limit = context.configuration.watchersMax
+        guard count.add(bound: limit) else { return false }
+        guard context.keyspace.shared.v3Watches.acquire(for: context.namespace, limit: limit) else {
+            count.remove(1)
+            return false
+        }
         watchers += 1
         need.set(true)
         context.metrics.count { $0.watchers += 1 }
@@ -47,6 +52,7 @@ final class WatchHub {
     /// Counts watches out that have left.
     func release(_ number: Int) {
         count.remove(number)
+        context.keyspace.shared.v3Watches.release(number, for: context.namespace)
         watchers -= number
         if watchers == 0 { need.set(false) }
         context.metrics.count { $0.watchers -= number }
@@ -67,7 +73,7 @@ final class WatchHub {
 
     /// Has the node give a revision above one that is not its own.
     func move(above foreign: Int64) {
-        _ = context.registry.revision(above: foreign)
+        _ = context.registry.revision(above: foreign, for: context.namespace)
         catchUp()
     }
 

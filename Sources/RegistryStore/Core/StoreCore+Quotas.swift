@@ -1,0 +1,90 @@
+/// Per-tenant limits on local writes. Replicated and restored entries are never rejected by them.
+extension StoreCore {
+    /// A tenant may hold this many times what is still free, so a single tenant gets at most 7/8 of a limit.
+    private static let shareFactor = 7
+
+    /// Throws `limitExceeded` if the put would exceed the namespace capacity or the tenant's share of the store.
+    func checkQuotas(for current: Entry, over previous: Entry?, in index: NamespaceIndex) throws(RegistryError) {
+        // Sources are configured by the operator, so their entries are exempt.
+        guard !current.isFromCatalog else { return }
+        if limits.namespaceCapacity >= 0, let count = capacityUsed(by: current, over: previous, in: index) {
+            try Validation.bound("namespace_capacity", count + 1, limits.namespaceCapacity)
+        }
+        // Deleting a v2 directory writes a marker, and deletes must always work. Directories have their own limit.
+        guard limits.hasTenants, index.namespace.kind != .directories, index.namespace.kind != .settings else { return }
+        let tenant = index.namespace
+        let growth = current.cost - (previous?.cost ?? 0)
+        if growth > 0 {
+            try checkShare("namespace_memory_bytes", total: entryBytes + growth, limit: limits.maxMemoryBytes) {
+                sum(of: tenant) { $0.entryBytes } + growth
+            }
+        }
+        if previous == nil {
+            try checkShare("namespace_entries", total: entryCount + 1, limit: limits.maxEntries) {
+                sum(of: tenant) { $0.byKey.count } + 1
+            }
+        }
+        if current.lease != nil, current.lease != previous?.lease, !leases.isShared(current.deadlineSlot) {
+            // The entry's lease is already allocated.
+            try checkLeaseShare(of: tenant, total: leases.count)
+        }
+    }
+
+    /// Throws `limitExceeded` if one more lease would exceed the tenant's share.
+    ///
+    /// - Parameter total: the leases of all tenants, including the new one.
+    func checkLeaseShare(of tenant: Namespace, total: Int) throws(RegistryError) {
+        guard limits.hasTenants else { return }
+        try checkShare("namespace_leases", total: total, limit: leases.slotsMax) {
+            // Single-entry leases are not counted per tenant; the number of entries is an upper bound for them.
+            let singleEntry = min(sum(of: tenant) { $0.byKey.count }, total - 1 - leases.tenants.total)
+            return leases.tenants.count(of: tenant) + singleEntry + 1
+        }
+    }
+
+    /// - Parameters:
+    ///   - total: what all tenants hold after the write.
+    ///   - held: what the writing tenant holds after the write; only computed when the store is nearly full.
+    private func checkShare(_ name: String, total: Int, limit: Int, held: () -> Int) throws(RegistryError) {
+        let share = min(max(limit - total, 0), .max / Self.shareFactor) * Self.shareFactor
+        if total > share { try Validation.bound(name, held(), share) }
+    }
+
+    private func sum(of tenant: Namespace, _ value: (NamespaceIndex) -> Int) -> Int {
+        var sum = 0
+        for kind in Namespace.Kind.allCases {
+            if let index = namespaces[tenant.with(kind)] { sum += value(index) }
+        }
+        return sum
+    }
+
+    /// How many entries of the same category the tenant has; nil if the put adds none to a limited category.
+    private func capacityUsed(by current: Entry, over previous: Entry?, in index: NamespaceIndex) -> Int? {
+        if current.isVisibleInstance {
+            if let previous, previous.isVisibleInstance, !previous.isFromCatalog { return nil }
+            return index.byID.count - catalogs.count(in: index.namespace)
+        }
+        if let previous, !previous.isVisibleInstance { return nil }
+        switch index.namespace.kind {
+        case .definitions: return index.byKey.count
+        case .registrations: return plainKeyCount(of: index.namespace)
+        case .consul: return Self.paths.contains(current.key) ? plainKeyCount(of: index.namespace) : nil
+        default: return nil
+        }
+    }
+
+    /// With an external store, Consul KV keys are stored among Consul's records, where only they begin with a slash.
+    private static let paths = KeyRange(prefix: [UInt8(ascii: "/")])
+
+    /// The tenant's etcd and Consul KV keys that are not instances.
+    private func plainKeyCount(of tenant: Namespace) -> Int {
+        let keys = namespaces[tenant.with(.registrations)].map { $0.byKey.count - $0.byID.count }
+        let consul = namespaces[tenant.with(.consul)]?.byKey.count(from: Self.paths.lower, to: Self.paths.upper)
+        return (keys ?? 0) + (consul ?? 0)
+    }
+}
+
+extension Registry {
+    /// The current value of `RegistryLimits.namespaceCapacity`, which can change at run time.
+    package var namespaceCapacity: Int { locked { $0.core.limits.namespaceCapacity } }
+}
