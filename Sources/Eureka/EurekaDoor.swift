@@ -116,7 +116,9 @@ package struct EurekaDoor: Sendable {
     }
 
     private func addNetflixRoutes(_ mount: Mount, to routes: inout RouteTable<Operation>) {
-        add(.get, "/apps/delta", "ListChanges", mount, to: &routes) { request in await lists.changes(request) }
+        add(.get, "/apps/delta", "ListChanges", mount, to: &routes) { request throws(APIError) in
+            try await lists.changes(request)
+        }
         add(.get, "/svips/{vip}", "ListSecureVIP", mount, isList: true, to: &routes) { request throws(APIError) in
             try await vip(request, isSecure: true)
         }

@@ -37,7 +37,7 @@ struct EurekaLists: Sendable {
         return groups
     }
 
-    private func write(_ group: Group, _ dialect: Dialect, into writer: inout DocumentWriter) async {
+    private func write(_ group: Group, _ dialect: Dialect, into writer: inout DocumentWriter) async throws(APIError) {
         writer.member("name", group.name)
         writer.beginList("instance")
         for (index, item) in group.items.enumerated() {
@@ -46,6 +46,7 @@ struct EurekaLists: Sendable {
             writer.members(
                 item.view.members(registry.leaseInfo(of: item.view.entry), action: item.action, in: dialect))
             writer.endObject()
+            try ResponseLimit.check(writer.size)
         }
         writer.endList()
     }
@@ -54,8 +55,8 @@ struct EurekaLists: Sendable {
         // Read before the list: a client that is told of later changes twice loses nothing.
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
-        return try await LongLists.shared.write(of: entries.count) {
-            await answer(request, await instances(entries) { _ in true }, revision: revision)
+        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
+            try await answer(request, await instances(entries) { _ in true }, revision: revision)
         }
     }
 
@@ -63,10 +64,10 @@ struct EurekaLists: Sendable {
     func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPAnswer? {
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
-        return try await LongLists.shared.write(of: entries.count) {
+        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) -> HTTPAnswer? in
             let found = await instances(entries) { $0.has(vip: request.name, isSecure: isSecure, in: request.dialect) }
             if found.isEmpty, request.dialect == .netflix { return nil }
-            return await answer(request, found, revision: revision)
+            return try await answer(request, found, revision: revision)
         }
     }
 
@@ -80,24 +81,24 @@ struct EurekaLists: Sendable {
     }
 
     /// What has changed, with the hash code of what there is: a client that has another one reads the whole list.
-    func changes(_ request: EurekaRequest) async -> HTTPAnswer {
+    func changes(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
         let now = clock.monotonicMilliseconds()
         let revision = registry.revision
         let start = window.start(revision: revision, now: now)
         guard let list = DeltaList(after: start, in: registry, request.namespace) else {
             // No list has this hash code, so that every client reads the whole one.
-            var answer = await self.answer(request, [], revision: revision, hash: "INCOMPLETE_1_")
+            var answer = try await self.answer(request, [], revision: revision, hash: "INCOMPLETE_1_")
             answer.headers[.errorDetail] = "more has changed than is told here; read apps"
             return answer
         }
         let hash = Self.hash(of: registry.instances(namespace: request.namespace))
-        return await answer(request, list.items, revision: revision, hash: hash)
+        return try await answer(request, list.items, revision: revision, hash: hash)
     }
 
     /// - Parameter hash: nil: that of the instances.
     private func answer(
         _ request: EurekaRequest, _ items: [ListedInstance], revision: Int64, hash: String? = nil
-    ) async -> HTTPAnswer {
+    ) async throws(APIError) -> HTTPAnswer {
         var writer = request.writer
         writer.beginObject("applications")
         if request.dialect == .netflix {
@@ -110,7 +111,7 @@ struct EurekaLists: Sendable {
             writer.beginList("application")
             for group in groups {
                 writer.beginItem("application")
-                await write(group, request.dialect, into: &writer)
+                try await write(group, request.dialect, into: &writer)
                 writer.endObject()
             }
             writer.endList()
@@ -136,13 +137,13 @@ struct EurekaLists: Sendable {
     /// One application; nil when it has no instance.
     func application(_ request: EurekaRequest, services: [String]) async throws(APIError) -> HTTPAnswer? {
         let entries = services.flatMap { registry.instances(namespace: request.namespace, service: $0) }
-        return try await LongLists.shared.write(of: entries.count) {
+        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) -> HTTPAnswer? in
             guard let group = groups(await instances(entries) { _ in true }, in: request.dialect).first else {
                 return nil
             }
             var writer = request.writer
             writer.beginObject("application")
-            await write(group, request.dialect, into: &writer)
+            try await write(group, request.dialect, into: &writer)
             writer.endObject()
             return writer.answer()
         }

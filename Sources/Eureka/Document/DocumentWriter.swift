@@ -16,6 +16,9 @@ struct DocumentWriter {
         json.beginObject()
     }
 
+    /// The bytes written so far.
+    var size: Int { isXML ? xml.bytes.count : json.bytes.count }
+
     mutating func beginObject(_ name: String) {
         if isXML { return xml.begin(name) }
         json.name(name)

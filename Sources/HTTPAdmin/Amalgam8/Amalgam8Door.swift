@@ -184,11 +184,11 @@ package struct Amalgam8Door: Sendable {
             } else {
                 registry.instances(namespace: namespace, service: filter.service)
             }
-        return try await LongLists.shared.write(of: entries.count) {
+        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
             var json = JSONOutput()
             json.beginObject()
             json.name("instances")
-            await write(entries, filter.fields, into: &json) { filter.matches($0) }
+            try await write(entries, filter.fields, into: &json) { filter.matches($0) }
             json.endObject()
             return .json(.ok, json)
         }
@@ -215,6 +215,7 @@ package struct Amalgam8Door: Sendable {
         for (index, name) in services.enumerated() {
             if Self.isPause(index) { await Task.yield() }
             json.string(name)
+            try ResponseLimit.check(json.bytes.count)
         }
         json.endArray()
         if let names, names.hasDomain(invocation.namespace) {
@@ -227,7 +228,10 @@ package struct Amalgam8Door: Sendable {
             if !others.isEmpty {
                 json.name("dns_names")
                 json.beginObject()
-                for (service, names) in others { json.member(service, names) }
+                for (service, names) in others {
+                    json.member(service, names)
+                    try ResponseLimit.check(json.bytes.count)
+                }
                 json.endObject()
             }
         }
@@ -243,12 +247,12 @@ package struct Amalgam8Door: Sendable {
             throw APIError(
                 .notFound, "Failed to enumerate service names", detail: "service \"\(name)\": it has no instance")
         }
-        return try await LongLists.shared.write(of: entries.count) {
+        return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
             var json = JSONOutput()
             json.beginObject()
             json.member("service_name", name)
             json.name("instances")
-            await write(entries, .standard, into: &json) { _ in true }
+            try await write(entries, .standard, into: &json) { _ in true }
             json.endObject()
             return .json(.ok, json)
         }
@@ -272,12 +276,13 @@ package struct Amalgam8Door: Sendable {
     private func write(
         _ entries: [Entry], _ fields: InstanceFields, into json: inout JSONOutput,
         where isWanted: (InstanceView) -> Bool
-    ) async {
+    ) async throws(APIError) {
         json.beginArray()
         for (index, entry) in entries.enumerated() {
             if Self.isPause(index) { await Task.yield() }
             guard let instance = InstanceView(entry, in: registry, names: names), isWanted(instance) else { continue }
             instance.write(fields, into: &json)
+            try ResponseLimit.check(json.bytes.count)
         }
         json.endArray()
     }

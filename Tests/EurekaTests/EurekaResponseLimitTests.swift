@@ -1,0 +1,14 @@
+import Testing
+
+@testable import HTTPServer
+
+@Suite("The response limit of the Eureka API")
+struct EurekaResponseLimitTests {
+    @Test("Lists stop at the limit", arguments: ["apps", "apps/WEB", "apps/delta"])
+    func lists(path: String) async throws {
+        let bench = try EurekaBench()
+        try await bench.register("WEB", "one")
+        let answer = await ResponseLimit.$bytes.withValue(100) { await bench.ask(.get, "/eureka/\(path)") }
+        #expect(answer.status == .badRequest)
+    }
+}
