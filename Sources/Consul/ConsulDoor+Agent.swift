@@ -12,7 +12,9 @@ extension ConsulDoor {
         let body = try ServiceRecord.members(of: request.body)
         var record = try ServiceRecord(body, nameMember: "Name", on: changes.ownNode)
         try record.readChecks(body)
-        for check in record.checks { try self.check(check, of: record, request) }
+        for (index, check) in record.checks.enumerated() {
+            record.checks[index] = try admit(check, of: record, request)
+        }
         let replaces = try request.truth("replace-existing-checks") ?? false
         try await changes.register(record, replacesChecks: replaces, in: request.namespace)
         return Self.done
@@ -26,7 +28,7 @@ extension ConsulDoor {
     }
 
     /// Refuses a check whose heartbeats the store could not keep, before the service is there and stays critical.
-    private func checkBeats(_ check: Check) throws(APIError) {
+    func checkBeats(_ check: Check) throws(APIError) {
         guard check.ttl != nil, changes.writer.takesSingleWrites else { return }
         throw APIError(
             .badRequest, "Invalid check",
@@ -34,15 +36,17 @@ extension ConsulDoor {
                 "TTL checks need --store etcd or memory; let this server ask the service by HTTP, TCP or GRPC checks")
     }
 
-    /// Refuses checks that would ask others than the service.
-    private func check(_ check: Check, of record: ServiceRecord, _ request: ConsulRequest) throws(APIError) {
+    /// Validates a new check and returns it as it is to be stored.
+    private func admit(_ check: Check, of record: ServiceRecord, _ request: ConsulRequest) throws(APIError) -> Check {
         try checkBeats(check)
-        guard check.ttl == nil else { return }
+        guard check.ttl == nil else { return check }
         guard let question = CheckQuestion(check) else {
             throw APIError(.badRequest, "Invalid check", detail: "expected an address with a port to ask")
         }
-        let address = record.address.isEmpty ? record.nodeAddress : record.address
-        try question.check(isAt: address, isFromHere: request.isFromHere)
+        try question.check(isAt: record.effectiveAddress, isFromHere: request.isFromHere)
+        var check = check
+        if request.isFromHere { changes.registrants.markLocal(&check, of: record, in: request.namespace) }
+        return check
     }
 
     /// A critical check of its own hides a service, or all of a node, until it is taken away.
@@ -63,7 +67,7 @@ extension ConsulDoor {
 
     func registerCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
         let body = try ServiceRecord.members(of: request.body)
-        let check = try Check(body, id: nil, name: nil, isOfAgent: true)
+        var check = try Check(body, id: nil, name: nil, isOfAgent: true)
         try checkBeats(check)
         let service = try body.string("ServiceID") ?? ""
         let storeID = ServiceRecord.storeID(node: agent.node, id: service)
@@ -77,7 +81,7 @@ extension ConsulDoor {
                     ? APIError(.badRequest, "Invalid check", detail: "a check of the node itself needs a TTL")
                     : ConsulChanges.unknown(service: service)
             }
-            try self.check(check, of: record, request)
+            check = try admit(check, of: record, request)
         }
         try await changes.set(check: check, id: check.id, of: holder, in: request.namespace)
         return Self.done
@@ -122,7 +126,7 @@ extension ConsulDoor {
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
         let node = try NodeRecord(body)
         var checks: [(check: Check, service: String)] = []
-        for members in (try body.object("Check").map { [$0] } ?? []) + (try body.objects("Checks") ?? []) {
+        for members in try Check.bodies(in: body) {
             let check = try Check(members, id: nil, name: try members.string("CheckID"), isOfAgent: false)
             checks.append((check, try members.string("ServiceID") ?? ""))
         }
@@ -130,7 +134,7 @@ extension ConsulDoor {
         let ofNode = checks.filter { $0.service.isEmpty }.map(\.check)
         try await changes.change(node: node.name, in: request.namespace, beats: []) { known in
             var changed = skipsNode ? known ?? node : node
-            changed.checks = Self.merged(known?.checks ?? [], ofNode)
+            changed.checks = ((known?.checks ?? []) + ofNode).withoutDuplicates
             return changed
         }
         var ofServices = checks.filter { !$0.service.isEmpty }
@@ -140,16 +144,12 @@ extension ConsulDoor {
             ofServices.removeAll { $0.service == record.id }
             try await changes.register(record, replacesChecks: false, keepsStatus: false, in: request.namespace)
         }
-        for (check, service) in ofServices {
+        // One write per service, however many checks it gets.
+        for (service, checks) in Dictionary(grouping: ofServices, by: \.service).sorted(by: { $0.key < $1.key }) {
             let storeID = ServiceRecord.storeID(node: node.name, id: service)
-            try await changes.set(
-                check: check, id: check.id, of: .service(storeID), keepsStatus: false, in: request.namespace)
+            try await changes.replace(checks: checks.map(\.check), ofService: storeID, in: request.namespace)
         }
         return .truth(true)
-    }
-
-    private static func merged(_ old: [Check], _ new: [Check]) -> [Check] {
-        old.filter { old in !new.contains { $0.id == old.id } } + new
     }
 
     /// Takes a service, a check, or a whole node out.
@@ -192,7 +192,14 @@ extension ConsulAgent {
     var member: JSONValue {
         .object([
             ("Name", .string(node)), ("Addr", .string(address)), ("Port", .number("\(Self.gossipPort)")),
-            ("Tags", .object([("dc", .string(datacenter)), ("role", .string("consul"))])), ("Status", .number("1")),
+            ("Tags", tags), ("Status", .number("1")),
+        ])
+    }
+
+    private var tags: JSONValue {
+        .object([
+            ("dc", .string(datacenter)), ("role", .string("consul")),
+            ("build", .string("\(Self.consulVersion):\(Self.revision)")),
         ])
     }
 
@@ -204,7 +211,8 @@ extension ConsulAgent {
                     ("Datacenter", .string(datacenter)), ("PrimaryDatacenter", .string(datacenter)),
                     ("NodeName", .string(node)), ("NodeID", NodeRecord(name: node, address: address).shownID),
                     ("Server", .bool(true)),
-                    ("Version", .string(version)),
+                    ("Version", .string(Self.consulVersion)), ("Revision", .string(Self.revision)),
+                    ("RegdnsVersion", .string(version)),
                 ])
             ),
             ("Member", member), ("Meta", .object([])),

@@ -4,6 +4,9 @@ package import RegistryStore
 
 /// Consul's API over the store: an agent, the catalog with health, and keys.
 package struct ConsulDoor: Sendable {
+    /// Signs a message with a key that only this node has.
+    package typealias CheckSigner = @Sendable (_ message: [UInt8]) -> String
+
     let agent: ConsulAgent
     let changes: ConsulChanges
     let catalog: ConsulCatalog
@@ -20,16 +23,19 @@ package struct ConsulDoor: Sendable {
     ///   - looksAtTokens: whether credentials decide whose services a request sees.
     ///   - decidesAlone: whether writes may depend on what is there: not among nodes that gossip.
     ///   - waitingMax: requests that may wait for a change at once.
+    ///   - checkSigner: required when clients can write the store directly; see `CheckRegistrants`.
     ///   - roundTrips: how long messages to other nodes and back take, by their names.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, manners: any DoorManners,
-        looksAtTokens: Bool, decidesAlone: Bool = true, waitingMax: Int = 16_384,
+        looksAtTokens: Bool, decidesAlone: Bool = true, waitingMax: Int = 16_384, checkSigner: CheckSigner? = nil,
         roundTrips: @escaping @Sendable () async -> [String: Int64] = { [:] }
     ) {
         self.roundTrips = roundTrips
         self.agent = agent
         self.writer = writer
-        changes = ConsulChanges(registry: registry, writer: writer, agent: agent)
+        changes = ConsulChanges(
+            registry: registry, writer: writer, agent: agent,
+            registrants: CheckRegistrants(node: agent.node, sign: checkSigner))
         catalog = ConsulCatalog(registry: registry, agent: agent)
         keys = KeyValues(registry: registry, writer: writer, decidesAlone: decidesAlone)
         index = ChangeIndex(registry: registry, waitingMax: waitingMax)
@@ -76,6 +82,8 @@ package struct ConsulDoor: Sendable {
 
     /// Active checks that this node runs.
     package var checkCount: Int { rounds.count }
+    /// Probes that were not sent because their target is not allowed.
+    package var blockedProbeCount: Int { rounds.blockedCount }
 
     package var counts: ConsulCounts { index.counts }
 
@@ -119,8 +127,8 @@ package struct ConsulDoor: Sendable {
             "/v1/health/state/{name...}", "GetState", needing: "Missing check state", { [.everything($0.namespace)] },
             catalog.state)
         let datacenter = agent.datacenter
-        add(.get, "/v1/catalog/datacenters", "ListDatacenters", to: &routes) { request in
-            .consul(.array([.string(datacenter)]), request)
+        add(.get, "/v1/catalog/datacenters", "ListDatacenters", to: &routes) { request throws(APIError) in
+            try .consul(.array([.string(datacenter)]), request)
         }
         add(.put, "/v1/catalog/register", "CatalogRegister", to: &routes) { request throws(APIError) in
             try await register(request)
@@ -150,13 +158,15 @@ package struct ConsulDoor: Sendable {
         add(.put, "/v1/session/destroy/{id...}", "DestroySession", to: &routes) { request throws(APIError) in
             try await keys.destroy(request)
         }
-        add(.get, "/v1/session/info/{id...}", "GetSession", to: &routes) { request in
-            keys.sessions(request) { $0.id == request.name }
+        add(.get, "/v1/session/info/{id...}", "GetSession", to: &routes) { request throws(APIError) in
+            try keys.sessions(request) { $0.id == request.name }
         }
-        add(.get, "/v1/session/node/{node...}", "ListSessions", to: &routes) { request in
-            keys.sessions(request) { $0.node == request.name }
+        add(.get, "/v1/session/node/{node...}", "ListSessions", to: &routes) { request throws(APIError) in
+            try keys.sessions(request) { $0.node == request.name }
         }
-        add(.get, "/v1/session/list", "ListSessions", to: &routes) { request in keys.sessions(request) { _ in true } }
+        add(.get, "/v1/session/list", "ListSessions", to: &routes) { request throws(APIError) in
+            try keys.sessions(request) { _ in true }
+        }
     }
 
     // MARK: The agent
@@ -173,8 +183,10 @@ package struct ConsulDoor: Sendable {
         add(.get, "/v1/agent/service/{id...}", "AgentService") { request throws(APIError) in
             try catalog.agentService(request)
         }
-        add(.get, "/v1/agent/self", "AgentSelf") { request in .consul(agent.described, request) }
-        add(.get, "/v1/agent/members", "AgentMembers") { request in .consul(.array([agent.member]), request) }
+        add(.get, "/v1/agent/self", "AgentSelf") { request throws(APIError) in try .consul(agent.described, request) }
+        add(.get, "/v1/agent/members", "AgentMembers") { request throws(APIError) in
+            try .consul(.array([agent.member]), request)
+        }
         add(.put, "/v1/agent/service/register", "AgentRegister") { request throws(APIError) in
             try await registerHere(request)
         }
@@ -206,10 +218,14 @@ package struct ConsulDoor: Sendable {
         add(.put, "/v1/agent/check/update/{id...}", "AgentCheck") { request throws(APIError) in
             try await updateCheck(request)
         }
-        add(.get, "/v1/agent/health/service/id/{id...}", "AgentHealth") { request in healthByID(request) }
-        add(.get, "/v1/agent/health/service/name/{name...}", "AgentHealth") { request in healthByName(request) }
+        add(.get, "/v1/agent/health/service/id/{id...}", "AgentHealth") { request throws(APIError) in
+            try healthByID(request)
+        }
+        add(.get, "/v1/agent/health/service/name/{name...}", "AgentHealth") { request throws(APIError) in
+            try healthByName(request)
+        }
         let leader = JSONValue.string(agent.serverAddress)
-        add(.get, "/v1/status/leader", "Leader") { request in .consul(leader, request) }
-        add(.get, "/v1/status/peers", "Peers") { request in .consul(.array([leader]), request) }
+        add(.get, "/v1/status/leader", "Leader") { request throws(APIError) in try .consul(leader, request) }
+        add(.get, "/v1/status/peers", "Peers") { request throws(APIError) in try .consul(.array([leader]), request) }
     }
 }

@@ -62,18 +62,10 @@ struct ConsulRequest: Sendable {
 
     func values(_ name: String) -> [String] { items.filter { $0.name == name }.map(\.value) }
 
-    /// The values that `?filter=` asks for.
-    func filtered(_ values: [JSONValue]) throws(APIError) -> [JSONValue] {
-        guard let text = value("filter"), !text.isEmpty else { return values }
-        let filter = try FilterReader.read(text)
-        return values.filter(filter.matches)
-    }
-
-    /// The same of values that have names.
-    func filtered(_ members: [(String, JSONValue)]) throws(APIError) -> [(String, JSONValue)] {
-        guard let text = value("filter"), !text.isEmpty else { return members }
-        let filter = try FilterReader.read(text)
-        return members.filter { filter.matches($0.1) }
+    /// The predicate of `?filter=`; without one, it accepts every value.
+    func filter() throws(APIError) -> (JSONValue) -> Bool {
+        guard let text = value("filter"), !text.isEmpty else { return { _ in true } }
+        return try FilterReader.read(text).matches
     }
 
     /// A truth as Go reads it; without a value it is one.

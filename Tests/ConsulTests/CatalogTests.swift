@@ -218,10 +218,11 @@ struct CatalogTests {
             #expect(await bench.ask(.put, "/v1/kv/lock?acquire=none", "1").status == .internalServerError)
             bench.clock.advance(milliseconds: 8_000)
             try await bench.put("/v1/session/renew/\(id)")
-            bench.clock.advance(milliseconds: 8_000)
+            // A session lasts for twice its TTL.
+            bench.clock.advance(milliseconds: 19_000)
             _ = bench.registry.expireDue()
             #expect(try await bench.json("/v1/kv/lock").at("0 Session")?.stringValue == id)
-            bench.clock.advance(milliseconds: 8_000)
+            bench.clock.advance(milliseconds: 2_000)
             _ = bench.registry.expireDue()
             try await bench.until {
                 let answer = await bench.ask(.get, "/v1/kv/lock")

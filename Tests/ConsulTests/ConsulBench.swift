@@ -18,7 +18,8 @@ struct ConsulBench {
 
     init(
         authenticator: any Authenticator = OpenAuthenticator(), looksAtTokens: Bool = false,
-        waitingMax: Int = 100, writer: ((Registry) -> any RegistryWriter)? = nil
+        waitingMax: Int = 100, checkSigner: ConsulDoor.CheckSigner? = nil,
+        writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
         let manners = Amalgam8Manners(clock: clock.registryClock)
@@ -34,8 +35,8 @@ struct ConsulBench {
         door = ConsulDoor(
             registry: registry, writer: writer?(registry) ?? registry,
             agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), manners: manners,
-            looksAtTokens: looksAtTokens, waitingMax: waitingMax
-        ) { ["Far": 900, "mid": 20] }
+            looksAtTokens: looksAtTokens, waitingMax: waitingMax, checkSigner: checkSigner,
+            roundTrips: { ["Far": 900, "mid": 20] })
         door.addRoutes(to: &routes)
         router = Router(
             routes: routes, manners: manners, authenticator: authenticator, counters: counters,

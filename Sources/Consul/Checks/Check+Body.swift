@@ -42,6 +42,13 @@ extension Check {
         }
     }
 
+    /// The checks of a request: one in `Check`, several in `Checks`. Throws if there are too many.
+    static func bodies(in body: JSONMembers) throws(APIError) -> [JSONMembers] {
+        let single = try body.object("Check").map { [$0] } ?? []
+        try checkCount(single.count + (body.any("Checks")?.arrayValue?.count ?? 0))
+        return single + (try body.objects("Checks") ?? [])
+    }
+
     static func status(_ text: String?) throws(APIError) -> Status? {
         guard let text else { return nil }
         guard let status = Status(rawValue: text.lowercased()) else {

@@ -1,3 +1,4 @@
+import Basics
 import HTTPServer
 import JSON
 import RegistryStore
@@ -21,6 +22,26 @@ struct Check: Sendable {
     var deregisterAfter: Int64?
     /// What is asked how often, in Consul's words.
     var definition: [(String, JSONValue)] = []
+    /// Who registered a check that needs a local registrant; see `CheckRegistrants`. The Consul API never shows it.
+    var registrant: String?
+
+    /// The most checks that one request, service or node may have. Far fewer fit into a service's 64 KiB.
+    static let countLimit = 1_024
+
+    static func checkCount(_ count: Int) throws(APIError) {
+        guard count > countLimit else { return }
+        throw APIError(.badRequest, "Too many checks", detail: "Checks: \(count), expected at most \(countLimit)")
+    }
+
+    /// How often the status is updated: the TTL or the probe interval, in whole seconds and at least 1.
+    var intervalSeconds: UInt32? {
+        let interval = definition.first { $0.0 == "Interval" }?.1.stringValue.flatMap { DurationText.parse($0) }
+        return (ttl.map { $0 / 1_000 } ?? interval?.components.seconds).map { UInt32(clamping: max(1, $0)) }
+    }
+
+    func hasSameProbe(as other: Check) -> Bool {
+        type == other.type && JSONValue.object(definition) == .object(other.definition)
+    }
 
     /// Whether somebody has to send heartbeats for it to stay as it is.
     var isBeating: Bool { ttl != nil && status != .critical }
@@ -45,6 +66,7 @@ struct Check: Sendable {
         type = text("Type")
         ttl = value.member("TTL")?.int64Value
         deregisterAfter = value.member("DeregisterAfter")?.int64Value
+        registrant = value.member("Registrant")?.stringValue
         if case .object(let members)? = value.member("Definition") { definition = members }
     }
 
@@ -52,6 +74,7 @@ struct Check: Sendable {
         var members = common
         if let ttl { members.append(("TTL", .number("\(ttl)"))) }
         if let deregisterAfter { members.append(("DeregisterAfter", .number("\(deregisterAfter)"))) }
+        if let registrant { members.append(("Registrant", .string(registrant))) }
         return .object(members)
     }
 
@@ -78,6 +101,18 @@ struct Check: Sendable {
 }
 
 extension [Check] {
+    /// The checks by ID; of two with the same ID, the first.
+    var byID: [String: Check] { Dictionary(map { ($0.id, $0) }) { first, _ in first } }
+
+    /// The checks in order, with only the last of those that share an ID.
+    var withoutDuplicates: [Check] {
+        var seen: Set<String> = []
+        return reversed().filter { seen.insert($0.id).inserted }.reversed()
+    }
+
+    /// The shortest `Check.intervalSeconds`.
+    var intervalSeconds: UInt32? { compactMap(\.intervalSeconds).min() }
+
     /// The worst status there is.
     var status: Check.Status {
         if contains(where: { $0.status == .critical }) { return .critical }

@@ -24,6 +24,7 @@ extension ConsulDoor {
             hasMissedSome = hasMissedSome || news.hasMissedSome
             if hasMissedSome {
                 do throws(APIError) {
+                    try await keys.extendShortSessions()
                     try await beginMissingBeats()
                     try await keys.letGoOfPastSessions()
                     hasMissedSome = false

@@ -71,12 +71,17 @@ package struct CheckQuestion: Sendable {
         }
     }
 
-    /// Refuses to ask anybody but the service itself: whoever may register must not have this server look around in its
-    /// network.
+    /// Whether the target is loopback or a host name, which only a client on this machine may register.
+    var needsLocalRegistrant: Bool {
+        if case .name? = host { return true }
+        return host?.isLoopback ?? false
+    }
+
+    /// Rejects any target but the service itself, so that a registration cannot make the server probe its network.
     ///
     /// - Parameters:
-    ///   - address: that of the service, or of the node.
-    ///   - isFromHere: whether the client is on this machine. Then the service may be, too, and names are taken.
+    ///   - address: the address of the service, or of its node.
+    ///   - isFromHere: whether the registrant is on this machine, which also allows loopback and host names.
     func check(isAt address: String, isFromHere: Bool) throws(APIError) {
         guard let host else {
             throw APIError(.badRequest, "Invalid check", detail: "expected a URL, or an address with a port, to ask")
@@ -92,8 +97,9 @@ package struct CheckQuestion: Sendable {
         guard isAllowed else {
             throw APIError(
                 .badRequest, "Invalid check",
-                detail: "a service is asked at its own address, \"\(address)\", and not at \"\(host.text)\"; "
-                    + "localhost and names are taken from clients on this machine alone")
+                detail: "the target \"\(host.text)\" is not allowed: a check probes the service's own address "
+                    + "(\"\(address)\"), and only a client on the server's machine can register one for loopback or a "
+                    + "host name")
         }
     }
 }

@@ -25,6 +25,7 @@ final class CheckRounds: Sendable {
     private let changes: ConsulChanges
     private let index: ChangeIndex
     private let plans = Mutex<[Place: Plan]>([:])
+    private let blocked = Atomic(0)
 
     init(catalog: ConsulCatalog, changes: ConsulChanges, index: ChangeIndex) {
         self.catalog = catalog
@@ -33,6 +34,8 @@ final class CheckRounds: Sendable {
     }
 
     var count: Int { plans.withLock { $0.count } }
+    /// Probes that were not sent because their target is not allowed.
+    var blockedCount: Int { blocked.load(ordering: .relaxed) }
 
     /// Runs until the task is cancelled.
     func run(_ ask: @escaping @Sendable (CheckQuestion) async -> CheckOutcome) async {
@@ -41,7 +44,7 @@ final class CheckRounds: Sendable {
                 if index.takeNewQuestions() { read() }
                 for (place, question) in takeDue() {
                     group.addTask {
-                        await self.note(await ask(question), at: place)
+                        if let outcome = await self.probe(place, ask) { await self.note(outcome, at: place) }
                         self.finish(place, question)
                     }
                 }
@@ -51,12 +54,32 @@ final class CheckRounds: Sendable {
         }
     }
 
+    /// Probes a check as it is stored now, if its target is allowed; nil if the check is gone.
+    ///
+    /// The target is verified here and not only at registration, because other APIs can write the entry too, and
+    /// because a service can change its address and keep its checks.
+    private func probe(_ place: Place, _ ask: (CheckQuestion) async -> CheckOutcome) async -> CheckOutcome? {
+        guard let record = changes.record(ofService: place.service, in: place.namespace),
+            let check = record.checks.first(where: { $0.id == place.check }), let question = CheckQuestion(check)
+        else { return nil }
+        let isLocal =
+            question.needsLocalRegistrant && changes.registrants.isLocal(check, of: record, in: place.namespace)
+        do throws(APIError) {
+            try question.check(isAt: record.effectiveAddress, isFromHere: isLocal)
+        } catch {
+            blocked.add(1, ordering: .relaxed)
+            return .critical("Not probed: \(error.detail)")
+        }
+        return await ask(question)
+    }
+
     /// Finds out what there is to ask. A new check begins at some moment of its interval, so that services which all
     /// registered at once are not all asked at once.
     private func read() {
         var found: [Place: CheckQuestion] = [:]
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
-            for record in catalog.ownServices(namespace, where: ServiceRecord.hasActiveChecks) {
+            for record in catalog.ownServices(namespace, where: ServiceRecord.hasActiveChecks)
+            where record.node == changes.agent.node {
                 for check in record.checks {
                     guard let question = CheckQuestion(check) else { continue }
                     found[Place(namespace: namespace, service: record.storeID, check: check.id)] = question

@@ -33,20 +33,29 @@ struct NodeRecord: Sendable {
         key.starts(with: keyStart) ? KeyLayout.decode(key[keyStart.count...]) : nil
     }
 
-    var value: [UInt8] {
+    var value: [UInt8] { stored.serialized() }
+
+    /// The node as it is stored and exported.
+    var stored: JSONValue {
         var members: [(String, JSONValue)] = [
             ("Node", .string(name)), ("Address", .string(address)), ("ID", .string(id)), ("Meta", metaShown),
             ("Checks", .array(checks.map(\.kept))),
         ]
         if let taggedAddresses { members.append(("TaggedAddresses", taggedAddresses)) }
-        return JSONValue.object(members).serialized()
+        return .object(members)
     }
 
     /// Nil for entries that are no node.
     init?(_ entry: Entry) {
-        guard entry.key.starts(with: Self.keyStart), let value = try? JSONValue.parse(entry.storedValue ?? []),
-            let name = value.member("Node")?.stringValue
-        else { return nil }
+        guard entry.key.starts(with: Self.keyStart), let value = try? JSONValue.parse(entry.storedValue ?? []) else {
+            return nil
+        }
+        self.init(stored: value)
+        self.entry = entry
+    }
+
+    init?(stored value: JSONValue) {
+        guard let name = value.member("Node")?.stringValue else { return nil }
         self.name = name
         address = value.member("Address")?.stringValue ?? ""
         id = value.member("ID")?.stringValue ?? ""
@@ -55,7 +64,6 @@ struct NodeRecord: Sendable {
             meta = members.map { ($0.0, $0.1.stringValue ?? "") }
         }
         checks = (value.member("Checks")?.arrayValue ?? []).compactMap(Check.init)
-        self.entry = entry
     }
 
     // MARK: As clients see it

@@ -38,6 +38,9 @@ struct ServiceRecord: Sendable {
         self.nodeAddress = nodeAddress
     }
 
+    /// The address of the service, or of its node if it has none.
+    var effectiveAddress: String { address.isEmpty ? nodeAddress : address }
+
     // MARK: In the store
 
     /// Ids are unique in the whole store there.
@@ -87,7 +90,7 @@ struct ServiceRecord: Sendable {
     /// What the store keeps. The DNS answers as long as no check is critical, with the address of the node where the
     /// service has none.
     var registration: Registration {
-        let place = address.isEmpty ? nodeAddress : address
+        let place = effectiveAddress
         let isIPv6 = place.contains(":") && !place.hasPrefix("[")
         let host = isIPv6 ? "[\(place)]" : place
         var answered = ServiceHost.none
@@ -103,7 +106,7 @@ struct ServiceRecord: Sendable {
             instance: attributes)
     }
 
-    private var extra: JSONValue {
+    var extra: JSONValue {
         var members: [(Member, JSONValue)] = [
             (.node, .string(node)), (.nodeAddress, .string(nodeAddress)), (.id, .string(id)),
             (.address, .string(address)), (.weights, weightsShown), (.enableTagOverride, .bool(enableTagOverride)),
@@ -128,9 +131,22 @@ struct ServiceRecord: Sendable {
         if instance.origin == Self.origin, let extra = instance.extra.flatMap({ try? JSONValue.parse($0) }) {
             read(extra)
         }
+        // An etcd client wrote this value, so no registrant that it names can be believed.
+        if entry.storedValue != nil {
+            for index in checks.indices { checks[index].registrant = CheckRegistrants.remote }
+        }
         if !instance.isAnswering, !isNodeCritical, checks.status != .critical {
             checks.append(Self.otherStatus(instance.status, id))
         }
+    }
+
+    /// The Consul fields of an exported instance; nil if they are malformed or belong to another instance.
+    init?(importing instance: InstanceAttributes) {
+        guard let extra = instance.extra.flatMap({ try? JSONValue.parse($0) }) else { return nil }
+        self.init(name: instance.service, id: "", node: "", nodeAddress: "")
+        read(extra)
+        let checkCount = extra.member(Member.checks.rawValue)?.arrayValue?.count ?? 0
+        guard storeID == instance.id, checks.count == checkCount else { return nil }
     }
 
     /// Somebody has taken the instance out of the DNS by another door, which no check of its own tells.

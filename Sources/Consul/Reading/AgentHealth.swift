@@ -9,7 +9,8 @@ extension ConsulDoor {
         /// The worst that a check says.
         let word: String
         let status: HTTPStatus
-        let shown: JSONValue
+        /// Built on demand, because it repeats the checks of the node for each service.
+        let shown: () -> JSONValue
 
         /// - Parameter node: the checks of the node, which speak for all that runs there.
         init(_ record: ServiceRecord, _ node: [Check], on name: String) {
@@ -21,39 +22,42 @@ extension ConsulDoor {
                 case .warning: .tooManyRequests
                 case .critical: .serviceUnavailable
                 }
-            let shownChecks =
-                node.map { $0.shown(node: name, service: nil, []) }
-                + record.checks.map { $0.shown(node: name, service: record, []) }
-            shown = .object([
-                ("AggregatedStatus", .string(word)), ("Service", record.shown([])), ("Checks", .array(shownChecks)),
-            ])
+            shown = { [word] in
+                let shownChecks =
+                    node.map { $0.shown(node: name, service: nil, []) }
+                    + record.checks.map { $0.shown(node: name, service: record, []) }
+                return .object([
+                    ("AggregatedStatus", .string(word)), ("Service", record.shown([])),
+                    ("Checks", .array(shownChecks)),
+                ])
+            }
         }
     }
 
-    private func health(of entries: [Entry], _ tenant: Namespace) -> [Health] {
+    private func health(of entries: [Entry], _ tenant: Namespace) -> some Sequence<Health> {
         let node = changes.node(agent.node, in: tenant)?.checks ?? []
-        return catalog.ownServices(among: entries).map { Health($0, node, on: agent.node) }
+        return catalog.ownServices(among: entries).lazy.map { Health($0, node, on: agent.node) }
     }
 
-    func healthByID(_ request: ConsulRequest) -> HTTPAnswer {
+    func healthByID(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let id = ServiceRecord.storeID(node: agent.node, id: request.name)
         let entry = changes.registry.entry(namespace: request.namespace, id: id)
-        let found = health(of: [entry].compactMap { $0 }, request.namespace).first
+        let found = health(of: [entry].compactMap { $0 }, request.namespace).first { _ in true }
         let unknown = JSONValue.object([
             ("AggregatedStatus", .string(Check.Status.critical.rawValue)), ("Service", .null), ("Checks", .null),
         ])
-        return answer(found, found?.shown ?? unknown, request)
+        return answer(found, try .consul(found?.shown() ?? unknown, request), request)
     }
 
-    func healthByName(_ request: ConsulRequest) -> HTTPAnswer {
+    func healthByName(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let entries = changes.registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
         let found = health(of: entries, request.namespace)
         let worst = found.max { $0.status.code < $1.status.code }
-        return answer(worst, .array(found.map(\.shown)), request)
+        return answer(worst, try .consul(list: found.lazy.map { $0.shown() }, request), request)
     }
 
-    private func answer(_ worst: Health?, _ shown: JSONValue, _ request: ConsulRequest) -> HTTPAnswer {
-        var answer = HTTPAnswer.consul(shown, request)
+    private func answer(_ worst: Health?, _ json: HTTPAnswer, _ request: ConsulRequest) -> HTTPAnswer {
+        var answer = json
         if request.value("format") == "text" {
             let word = worst?.word ?? "Service \"\(request.name)\" not found"
             answer = HTTPAnswer(

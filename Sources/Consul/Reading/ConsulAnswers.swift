@@ -2,10 +2,36 @@ import HTTPServer
 import JSON
 import RegistryStore
 
+/// JSON responses. Lists are written one item at a time and stop at `ResponseLimit`, so pass them as lazy sequences.
 extension HTTPAnswer {
-    /// JSON, with lines and blanks for people who ask with `?pretty`.
-    static func consul(_ value: JSONValue, _ request: ConsulRequest) -> HTTPAnswer {
-        let bytes = request.has("pretty") ? PrettyJSON.text(of: value) : value.serialized()
+    /// One value of limited size.
+    static func consul(_ value: JSONValue, _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+        try consul(text: value.serialized(), request)
+    }
+
+    /// An array, sorted as `?near=` requires.
+    static func consul(list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+        var json = JSONOutput()
+        if request.distances == nil {
+            try json.write(list: list)
+        } else {
+            try json.write(list: list, sortedBy: request.distance(of:))
+        }
+        return try consul(text: json.bytes, request)
+    }
+
+    /// An object.
+    static func consul(
+        fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
+    ) throws(APIError) -> HTTPAnswer {
+        var json = JSONOutput()
+        try json.write(fields: fields)
+        return try consul(text: json.bytes, request)
+    }
+
+    /// Compact JSON text, indented if the client sent `?pretty`.
+    static func consul(text: [UInt8], _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+        let bytes = request.has("pretty") ? try PrettyJSON.indented(text) : text
         return HTTPAnswer(status: .ok, headers: [.contentType: "application/json"], body: .bytes(bytes))
     }
 
@@ -16,40 +42,40 @@ extension HTTPAnswer {
     }
 }
 
-/// JSON with one member or element a line, indented by four blanks as Consul does.
-enum PrettyJSON {
-    static func text(of value: JSONValue) -> [UInt8] {
-        var text: [UInt8] = []
-        write(value, indented: 0, into: &text)
-        return text
-    }
-
-    private static func write(_ value: JSONValue, indented level: Int, into text: inout [UInt8]) {
-        switch value {
-        case .array(let elements) where !elements.isEmpty:
-            wrap("[", "]", elements, indented: level, into: &text) { element, text in
-                write(element, indented: level + 1, into: &text)
-            }
-        case .object(let members) where !members.isEmpty:
-            wrap("{", "}", members, indented: level, into: &text) { member, text in
-                text += JSONValue.string(member.0).serialized() + Array(": ".utf8)
-                write(member.1, indented: level + 1, into: &text)
-            }
-        default: text += value.serialized()
+extension JSONOutput {
+    mutating func write(list: some Sequence<JSONValue>) throws(APIError) {
+        beginArray()
+        for value in list {
+            raw(value.serialized())
+            try ResponseLimit.check(bytes.count)
         }
+        endArray()
     }
 
-    private static func wrap<Part>(
-        _ start: String, _ end: String, _ parts: [Part], indented level: Int, into text: inout [UInt8],
-        _ write: (Part, inout [UInt8]) -> Void
-    ) {
-        text += Array(start.utf8)
-        for (index, part) in parts.enumerated() {
-            text += Array((index == 0 ? "\n" : ",\n").utf8) + blanks(level + 1)
-            write(part, &text)
+    mutating func write(fields: some Sequence<(String, JSONValue)>) throws(APIError) {
+        beginObject()
+        for (field, value) in fields {
+            name(field)
+            raw(value.serialized())
+            try ResponseLimit.check(bytes.count)
         }
-        text += Array("\n".utf8) + blanks(level) + Array(end.utf8)
+        endObject()
     }
 
-    private static func blanks(_ level: Int) -> [UInt8] { Array(repeating: UInt8(ascii: " "), count: 4 * level) }
+    /// Items of equal rank keep their order.
+    fileprivate mutating func write(
+        list: some Sequence<JSONValue>, sortedBy rank: (JSONValue) -> Int64
+    ) throws(APIError) {
+        var items: [(rank: Int64, text: [UInt8])] = []
+        var size = 0
+        for value in list {
+            let text = value.serialized()
+            size += text.count + 1
+            try ResponseLimit.check(size)
+            items.append((rank(value), text))
+        }
+        beginArray()
+        for item in items.sorted(by: { $0.rank < $1.rank }) { raw(item.text) }
+        endArray()
+    }
 }

@@ -53,7 +53,7 @@ struct ConsulCatalog: Sendable {
 
     func nodes(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let nodes = nodes(request.namespace).filter { has($0, request.values("node-meta")) }
-        return try answer(nodes.map { $0.shown(agent.datacenter) }, request)
+        return try answer(nodes.lazy.map { $0.shown(agent.datacenter) }, request)
     }
 
     /// Whether a node has all metadata that a query asks for, each as `name:value`.
@@ -67,21 +67,37 @@ struct ConsulCatalog: Sendable {
     /// One node with its services; `null` where there is none.
     func node(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let items = items(onNode: request.name, request.namespace)
-        guard let node = node(named: request.name, items, request.namespace) else { return .consul(.null, request) }
-        let services = items.map { ($0.record.id, $0.record.shown($0.indexes)) }
-        return .consul(.object([("Node", node.shown(agent.datacenter)), ("Services", .object(services))]), request)
+        guard let node = node(named: request.name, items, request.namespace) else { return try .consul(.null, request) }
+        return try answer(node.shown(agent.datacenter), request) { (json) throws(APIError) in
+            try json.write(fields: items.lazy.map { ($0.record.id, $0.record.shown($0.indexes)) })
+        }
     }
 
     /// The same with the services as a list.
     func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let items = items(onNode: request.name, request.namespace)
         let node = node(named: request.name, items, request.namespace)?.shown(agent.datacenter) ?? .null
-        let services = try request.filtered(items.map { $0.record.shown($0.indexes) })
-        return .consul(.object([("Node", node), ("Services", .array(services))]), request)
+        let matches = try request.filter()
+        return try answer(node, request) { (json) throws(APIError) in
+            try json.write(list: items.lazy.map { $0.record.shown($0.indexes) }.filter(matches))
+        }
     }
 
-    private func node(named name: String, _ items: [Item], _ tenant: Namespace) -> NodeRecord? {
-        if let node = registeredNode(name, tenant) ?? items.first?.node { return node }
+    private func answer(
+        _ node: JSONValue, _ request: ConsulRequest, services: (inout JSONOutput) throws(APIError) -> Void
+    ) throws(APIError) -> HTTPAnswer {
+        var json = JSONOutput()
+        json.beginObject()
+        json.name("Node")
+        json.raw(node.serialized())
+        json.name("Services")
+        try services(&json)
+        json.endObject()
+        return try .consul(text: json.bytes, request)
+    }
+
+    private func node(named name: String, _ items: AnySequence<Item>, _ tenant: Namespace) -> NodeRecord? {
+        if let node = registeredNode(name, tenant) ?? items.first(where: { _ in true })?.node { return node }
         return name.lowercased() == agent.node.lowercased()
             ? NodeRecord(name: agent.node, address: agent.address) : nil
     }
@@ -92,10 +108,12 @@ struct ConsulCatalog: Sendable {
 
     // MARK: Services
 
-    private func items(_ entries: [Entry], _ tenant: Namespace) -> [Item] {
+    /// Lazy, so that a list that reaches `ResponseLimit` does not parse the remaining entries.
+    private func items(_ entries: [Entry], _ tenant: Namespace) -> AnySequence<Item> {
         // Each node is looked for once, however many there are in all.
         var known: [String: NodeRecord?] = [:]
-        return entries.compactMap { entry in
+        // A lazy `compactMap` over a collection may run its closure twice for an element.
+        let items = AnySequence(entries).lazy.compactMap { entry -> Item? in
             guard let record = ServiceRecord(entry) else { return nil }
             let registered = known[record.node] ?? registeredNode(record.node, tenant)
             known[record.node] = .some(registered)
@@ -103,9 +121,10 @@ struct ConsulCatalog: Sendable {
             let node = registered ?? NodeRecord(name: record.node, address: record.nodeAddress)
             return Item(record: record, node: node, entry: entry)
         }
+        return AnySequence(items)
     }
 
-    private func items(onNode name: String, _ tenant: Namespace) -> [Item] {
+    private func items(onNode name: String, _ tenant: Namespace) -> AnySequence<Item> {
         let name = name.lowercased()
         return items(
             registry.instances(namespace: tenant).filter { ServiceRecord.node(of: $0).lowercased() == name }, tenant)
@@ -126,10 +145,10 @@ struct ConsulCatalog: Sendable {
     }
 
     /// The instances of the service that the path names, as far as the query wants them.
-    private func items(_ request: ConsulRequest) -> [Item] {
+    private func items(_ request: ConsulRequest) -> some Sequence<Item> {
         let (tags, meta) = (request.values("tag"), request.values("node-meta"))
         let entries = registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
-        return items(entries, request.namespace)
+        return items(entries, request.namespace).lazy
             .filter { item in tags.allSatisfy(item.record.tags.contains) && has(item.node, meta) }
     }
 
@@ -154,21 +173,22 @@ struct ConsulCatalog: Sendable {
                 add(item.record.name, item.record.tags)
             }
         }
-        return .consul(.object(names.map { ($0.name, .array($0.tags.map(JSONValue.string))) }), request)
+        return try .consul(
+            fields: names.lazy.map { ($0.name, JSONValue.array($0.tags.map(JSONValue.string))) }, request)
     }
 
     func service(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
-        try answer(items(request).map { $0.record.listed(on: $0.node, agent.datacenter, $0.indexes) }, request)
+        try answer(items(request).lazy.map { $0.record.listed(on: $0.node, agent.datacenter, $0.indexes) }, request)
     }
 
     // MARK: Health
 
     func health(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let isPassing = try request.truth("passing") ?? false
-        let items = items(request).filter { !isPassing || $0.status == .passing }
+        let items = items(request).lazy.filter { !isPassing || $0.status == .passing }
         return try answer(
             items.map { item in
-                .object([
+                JSONValue.object([
                     ("Node", item.node.shown(agent.datacenter)), ("Service", item.record.shown(item.indexes)),
                     ("Checks", .array(item.checks)),
                 ])
@@ -177,7 +197,7 @@ struct ConsulCatalog: Sendable {
 
     /// The checks of a service, without those of its nodes.
     func checks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
-        try answer(items(request).flatMap(serviceChecks), request)
+        try answer(items(request).lazy.flatMap(serviceChecks), request)
     }
 
     private func serviceChecks(_ item: Item) -> [JSONValue] {
@@ -188,7 +208,12 @@ struct ConsulCatalog: Sendable {
     func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let items = items(onNode: request.name, request.namespace)
         let own = node(named: request.name, items, request.namespace).map(ownChecks) ?? []
-        return try answer(own + items.flatMap(serviceChecks), request)
+        return try answer(checks(own, then: items), request)
+    }
+
+    private func checks(_ ofNodes: some Sequence<JSONValue>, then items: AnySequence<Item>) -> some Sequence<JSONValue>
+    {
+        [AnySequence(ofNodes), AnySequence(items.lazy.flatMap(serviceChecks))].joined()
     }
 
     private func ownChecks(_ node: NodeRecord) -> [JSONValue] {
@@ -197,40 +222,49 @@ struct ConsulCatalog: Sendable {
 
     /// All checks there are with a status; `any` asks for all.
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
-        let checks =
-            registeredNodes(request.namespace).values.sorted { $0.name < $1.name }.flatMap(ownChecks)
-            + items(registry.instances(namespace: request.namespace), request.namespace).flatMap(serviceChecks)
+        let nodes = registeredNodes(request.namespace).values.sorted { $0.name < $1.name }
+        let items = items(registry.instances(namespace: request.namespace), request.namespace)
+        let checks = checks(AnySequence(nodes).lazy.flatMap(ownChecks), then: items)
         let wanted = request.name
         return try answer(
-            checks.filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }, request)
+            checks.lazy.filter { wanted == "any" || $0.member("Status")?.stringValue == wanted }, request)
     }
 
-    private func answer(_ list: [JSONValue], _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
-        .consul(.array(request.nearestFirst(try request.filtered(list))), request)
+    private func answer(_ list: some Sequence<JSONValue>, _ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
+        try .consul(list: list.lazy.filter(try request.filter()), request)
+    }
+
+    private func answer(
+        fields: some Sequence<(String, JSONValue)>, _ request: ConsulRequest
+    ) throws(APIError) -> HTTPAnswer {
+        let matches = try request.filter()
+        return try .consul(fields: fields.lazy.filter { matches($0.1) }, request)
     }
 
     // MARK: The agent
 
     /// What was registered at this agent.
-    func ownServices(_ tenant: Namespace, where isWanted: (Entry) -> Bool = { _ in true }) -> [ServiceRecord] {
+    func ownServices(_ tenant: Namespace, where isWanted: (Entry) -> Bool = { _ in true }) -> AnySequence<ServiceRecord>
+    {
         ownServices(among: registry.instances(namespace: tenant).filter(isWanted))
     }
 
-    func ownServices(among entries: [Entry]) -> [ServiceRecord] {
-        entries.filter { $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node }
-            .compactMap { ServiceRecord($0) }
+    func ownServices(among entries: [Entry]) -> AnySequence<ServiceRecord> {
+        let own = entries.filter {
+            $0.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: $0) == agent.node
+        }
+        return AnySequence(AnySequence(own).lazy.compactMap { ServiceRecord($0) })
     }
 
     func agentServices(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
-        let services = ownServices(request.namespace).map { ($0.id, shown($0)) }
-        return .consul(.object(try request.filtered(services)), request)
+        try answer(fields: ownServices(request.namespace).lazy.map { ($0.id, shown($0)) }, request)
     }
 
     func agentService(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let storeID = ServiceRecord.storeID(node: agent.node, id: request.name)
         guard let entry = registry.entry(namespace: request.namespace, id: storeID), let record = ServiceRecord(entry)
         else { throw ConsulChanges.unknown(service: request.name) }
-        return .consul(shown(record), request)
+        return try .consul(shown(record), request)
     }
 
     private func shown(_ record: ServiceRecord) -> JSONValue {
@@ -241,11 +275,10 @@ struct ConsulCatalog: Sendable {
         let own =
             registry.entry(namespace: request.namespace.with(.consul), key: NodeRecord.key(of: agent.node))
             .flatMap { NodeRecord($0) }?.checks ?? []
-        let checks =
-            own.map { ($0.id, $0.shown(node: agent.node, service: nil, [])) }
-            + ownServices(request.namespace).flatMap { record in
-                record.checks.map { ($0.id, $0.shown(node: agent.node, service: record, [])) }
-            }
-        return .consul(.object(try request.filtered(checks)), request)
+        let ofNode = own.map { ($0.id, $0.shown(node: agent.node, service: nil, [])) }
+        let ofServices = ownServices(request.namespace).lazy.flatMap { record in
+            record.checks.map { ($0.id, $0.shown(node: agent.node, service: record, [])) }
+        }
+        return try answer(fields: [AnySequence(ofNode), AnySequence(ofServices)].joined(), request)
     }
 }

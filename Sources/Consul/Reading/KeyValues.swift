@@ -47,17 +47,17 @@ struct KeyValues: Sendable {
             namespace: namespace(of: request.namespace), lower: range.lower, upper: range.upper
         ).entries
         guard !found.isEmpty else { return HTTPAnswer(status: .notFound) }
-        if request.has("keys") { return .consul(names(found, request), request) }
+        if request.has("keys") { return try .consul(list: names(found, request), request) }
         let attributes = KeyRange(prefix: Self.attributesKey(of: request.name.utf8))
         let others = registry.range(
             namespace: request.namespace.with(.consul), lower: attributes.lower, upper: attributes.upper
         ).entries
         var known: [ArraySlice<UInt8>: KeyAttributes] = [:]
         for entry in others { known[Self.name(ofAttributes: entry.key) ?? []] = KeyAttributes(entry) }
-        let values = found.map { entry in
+        let values = found.lazy.map { [known] entry in
             shown(entry, known[Self.name(ofKey: entry.key) ?? []] ?? KeyAttributes())
         }
-        return .consul(.array(values), request)
+        return try .consul(list: values, request)
     }
 
     private func one(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
@@ -68,7 +68,7 @@ struct KeyValues: Sendable {
                 status: .ok, headers: [.contentType: "text/plain; charset=utf-8"],
                 body: .bytes(registry.value(of: entry)))
         }
-        return .consul(.array([shown(entry, attributes(request))]), request)
+        return try .consul(.array([shown(entry, attributes(request))]), request)
     }
 
     static let missingName = APIError(.badRequest, "Missing key name", detail: "")
@@ -77,14 +77,15 @@ struct KeyValues: Sendable {
         registry.entry(namespace: namespace(of: request.namespace), key: Self.key(of: request.name.utf8))
     }
 
-    func attributes(_ request: ConsulRequest) -> KeyAttributes {
-        let key = Self.attributesKey(of: request.name.utf8)
-        return registry.entry(namespace: request.namespace.with(.consul), key: key).map(KeyAttributes.init)
+    func attributes(_ request: ConsulRequest) -> KeyAttributes { attributes(of: request.name.utf8, request.namespace) }
+
+    func attributes(of name: some Sequence<UInt8>, _ tenant: Namespace) -> KeyAttributes {
+        registry.entry(namespace: tenant.with(.consul), key: Self.attributesKey(of: name)).map { KeyAttributes($0) }
             ?? KeyAttributes()
     }
 
     /// The names alone, each only to the first separator after what was asked for.
-    private func names(_ entries: [Entry], _ request: ConsulRequest) -> JSONValue {
+    private func names(_ entries: [Entry], _ request: ConsulRequest) -> some Sequence<JSONValue> {
         let separator = Array((request.value("separator") ?? "").utf8)
         let asked = request.name.utf8.count
         var names: [ArraySlice<UInt8>] = []
@@ -95,7 +96,7 @@ struct KeyValues: Sendable {
             }
             if names.last != name { names.append(name) }
         }
-        return .array(names.map { .string(String(decoding: $0, as: UTF8.self)) })
+        return names.lazy.map { JSONValue.string(String(decoding: $0, as: UTF8.self)) }
     }
 
     private func shown(_ entry: Entry, _ attributes: KeyAttributes) -> JSONValue {

@@ -30,15 +30,10 @@ extension ConsulDoor {
 }
 
 extension ConsulRequest {
-    /// A list of things that are on nodes, the closest first; what nothing is known of stays behind them in its order.
-    func nearestFirst(_ list: [JSONValue]) -> [JSONValue] {
-        guard let distances else { return list }
-        func distance(_ value: JSONValue) -> Int64 {
-            let node = value.member("Node")
-            let name = node?.stringValue ?? node?.member("Node")?.stringValue ?? ""
-            return distances[name.lowercased()] ?? .max
-        }
-        return list.enumerated().map { (distance($0.element), $0.offset, $0.element) }
-            .sorted { ($0.0, $0.1) < ($1.0, $1.1) }.map(\.2)
+    /// The sort key of a list item for `?near=`: the distance of its node. Nodes of unknown distance come last.
+    func distance(of value: JSONValue) -> Int64 {
+        let node = value.member("Node")
+        let name = node?.stringValue ?? node?.member("Node")?.stringValue ?? ""
+        return distances?[name.lowercased()] ?? .max
     }
 }

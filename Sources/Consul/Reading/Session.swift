@@ -14,9 +14,15 @@ struct Session: Sendable {
     var name = ""
     var node: String
     var behavior = Behavior.release
-    /// In milliseconds; nil: it ends when somebody destroys it.
+    /// In milliseconds; nil if the session lasts until it is destroyed.
     var ttl: Int64?
+    /// True for a session stored by an earlier version, whose lease is only as long as its TTL.
+    private(set) var hasShortLease = false
     private(set) var entry: Entry?
+
+    /// A session expires after this many TTLs without a renewal, as in Consul (`SessionTTLMultiplier`). Clients such as
+    /// Patroni rely on it: they request half the time for which they consider a lock theirs.
+    private static let ttlMultiplier: Int64 = 2
 
     init(id: String, node: String) {
         self.id = id
@@ -36,23 +42,32 @@ struct Session: Sendable {
 
     init?(_ entry: Entry) {
         guard Self.isSession(entry), let value = try? JSONValue.parse(entry.storedValue ?? []) else { return nil }
-        id = KeyLayout.decode(entry.key.dropFirst(Self.keyStart.count))
-        name = value.member("Name")?.stringValue ?? ""
-        node = value.member("Node")?.stringValue ?? ""
-        behavior = value.member("Behavior")?.stringValue.flatMap(Behavior.init) ?? .release
-        ttl = value.member("TTL")?.int64Value
+        self.init(id: KeyLayout.decode(entry.key.dropFirst(Self.keyStart.count)), stored: value)
+        hasShortLease = ttl != nil && value.member("Lease") == nil
         self.entry = entry
     }
 
-    func intent(in namespace: Namespace) -> Intent {
-        var members: [(String, JSONValue)] = [
-            ("Name", .string(name)), ("Node", .string(node)), ("Behavior", .string(behavior.rawValue)),
-        ]
-        if let ttl { members.append(("TTL", .number("\(ttl)"))) }
+    init(id: String, stored value: JSONValue) {
+        self.init(id: id, node: value.member("Node")?.stringValue ?? "")
+        name = value.member("Name")?.stringValue ?? ""
+        behavior = value.member("Behavior")?.stringValue.flatMap(Behavior.init) ?? .release
+        ttl = value.member("TTL")?.int64Value
+    }
+
+    /// What the client chose, as it is stored and exported.
+    var fields: [(String, JSONValue)] {
+        [("Name", .string(name)), ("Node", .string(node)), ("Behavior", .string(behavior.rawValue))]
+            + (ttl.map { [("TTL", .number("\($0)"))] } ?? [])
+    }
+
+    /// Stores the session and restarts its lease.
+    func intent(in namespace: Namespace, if preconditions: [Precondition] = [.absent]) -> Intent {
+        // An etcd client may have stored any number.
+        let lease = ttl.map { min(max($0, 0), Self.longestTTL) * Self.ttlMultiplier }
+        let value = JSONValue.object(fields + (lease.map { [("Lease", .number("\($0)"))] } ?? []))
         return .put(
-            namespace: namespace.with(.consul), key: Self.key(of: id),
-            value: .bytes(JSONValue.object(members).serialized()),
-            lease: ttl.map { .own(milliseconds: $0) } ?? .permanent, preconditions: [.absent])
+            namespace: namespace.with(.consul), key: Self.key(of: id), value: .bytes(value.serialized()),
+            lease: lease.map { .own(milliseconds: $0) } ?? .permanent, preconditions: preconditions)
     }
 
     // MARK: With clients
@@ -74,10 +89,13 @@ struct Session: Sendable {
             self.behavior = behavior
         }
         guard let ttl = try members.milliseconds("TTL"), ttl > 0 else { return }
-        guard (Self.shortestTTL...Self.longestTTL).contains(ttl) else {
-            throw APIError(.badRequest, "Invalid Session TTL", detail: "TTL: it must be between 10s and 24h")
-        }
         self.ttl = ttl
+        try checkTTL()
+    }
+
+    func checkTTL() throws(APIError) {
+        guard let ttl, !(Self.shortestTTL...Self.longestTTL).contains(ttl) else { return }
+        throw APIError(.badRequest, "Invalid Session TTL", detail: "TTL: it must be between 10s and 24h")
     }
 
     var shown: JSONValue {

@@ -222,6 +222,8 @@ extension ChangeIndex.State {
                 end(past)
             }
             guard !change.isRenewal else { continue }
+            // A node of an earlier version created this session; the full scan extends its lease.
+            if change.current.flatMap({ Session($0) })?.hasShortLease == true { hasMissedSome = true }
             if [change.previous, change.current].contains(where: { $0.map(ServiceRecord.hasActiveChecks) ?? false }) {
                 hasNewQuestions = true
             }

@@ -7,6 +7,7 @@ struct ConsulChanges: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     let agent: ConsulAgent
+    let registrants: CheckRegistrants
 
     /// How often a change is made anew when somebody else was quicker.
     private static let triesMax = 8
@@ -22,6 +23,11 @@ struct ConsulChanges: Sendable {
 
     // MARK: Services
 
+    /// A service with its stored checks only.
+    func record(ofService storeID: String, in namespace: Namespace) -> ServiceRecord? {
+        registry.entry(namespace: namespace, id: storeID).flatMap { ServiceRecord($0) }?.withoutDerivedChecks()
+    }
+
     /// - Parameters:
     ///   - replacesChecks: whether checks go that the registration does not have.
     ///   - keepsStatus: whether a check that is there keeps its status.
@@ -31,12 +37,13 @@ struct ConsulChanges: Sendable {
         try await change(.service(record.storeID), in: namespace, beats: record.checks.map(\.id)) { known in
             var record = record
             guard let known else { return record }
+            let (oldChecks, newChecks) = (known.checks.byID, record.checks.byID)
             for index in record.checks.indices where keepsStatus {
-                guard let old = known.checks.first(where: { $0.id == record.checks[index].id }) else { continue }
+                guard let old = oldChecks[record.checks[index].id] else { continue }
                 (record.checks[index].status, record.checks[index].output) = (old.status, old.output)
             }
             if !replacesChecks {
-                record.checks += known.checks.filter { old in !record.checks.contains { $0.id == old.id } }
+                record.checks += known.checks.filter { newChecks[$0.id] == nil }
             }
             return record
         }
@@ -126,14 +133,14 @@ struct ConsulChanges: Sendable {
 
     /// Adds a check to a service or node, in the place of one with its id, whose status stays; nil takes it away.
     func set(
-        check: Check?, id: String, of holder: Holder, keepsStatus: Bool = true, in namespace: Namespace
+        check: Check?, id: String, of holder: Holder, in namespace: Namespace
     ) async throws(APIError) {
         func changed(_ checks: [Check]) -> [Check] {
             var checks = checks
             let index = checks.firstIndex { $0.id == id }
             guard var check else { return checks.filter { $0.id != id } }
             guard let index else { return checks + [check] }
-            if keepsStatus { (check.status, check.output) = (checks[index].status, checks[index].output) }
+            (check.status, check.output) = (checks[index].status, checks[index].output)
             checks[index] = check
             return checks
         }
@@ -150,6 +157,17 @@ struct ConsulChanges: Sendable {
                 record.checks = changed(record.checks)
                 return record
             }
+        }
+    }
+
+    /// Adds checks to a service. Each replaces the check with the same ID, including its status.
+    func replace(checks: [Check], ofService service: String, in namespace: Namespace) async throws(APIError) {
+        let checks = checks.withoutDuplicates
+        try await change(.service(service), in: namespace, beats: checks.map(\.id)) { (known) throws(APIError) in
+            guard var record = known else { throw Self.unknown(service: service) }
+            let (old, new) = (record.checks.byID, checks.byID)
+            record.checks = record.checks.map { new[$0.id] ?? $0 } + checks.filter { old[$0.id] == nil }
+            return record
         }
     }
 
@@ -192,11 +210,14 @@ struct ConsulChanges: Sendable {
         by body: (NodeRecord?) throws(APIError) -> NodeRecord
     ) async throws(APIError) {
         let key = NodeRecord.key(of: name)
-        var hasTurned = false
+        var affectsServices = false
         try await again { () throws(APIError) in
             let known = node(name, in: namespace)
             let record = try body(known)
-            hasTurned = (known?.checks.status == .critical) != (record.checks.status == .critical)
+            if record.checks.count > known?.checks.count ?? 0 { try Check.checkCount(record.checks.count) }
+            affectsServices =
+                (known?.checks.status == .critical) != (record.checks.status == .critical)
+                || known?.checks.intervalSeconds != record.checks.intervalSeconds
             var intents: [Intent] = []
             if known?.value != record.value {
                 intents.append(
@@ -208,7 +229,7 @@ struct ConsulChanges: Sendable {
                 + self.beats(
                     beats, node: name, service: "", from: known?.checks ?? [], to: record.checks, in: namespace)
         }
-        if hasTurned { try await writeServices(ofNode: name, in: namespace) }
+        if affectsServices { try await writeServices(ofNode: name, in: namespace) }
     }
 
     /// Writes what runs on a node as it is, and with what the node says now.
@@ -250,8 +271,11 @@ struct ConsulChanges: Sendable {
             let entry = registry.entry(namespace: namespace, id: storeID)
             let known = entry.flatMap { ServiceRecord($0) }?.withoutDerivedChecks()
             var record = try body(known)
-            record.isNodeCritical = node(record.node, in: namespace)?.checks.status == .critical
-            let registration = record.registration
+            let nodeChecks = node(record.node, in: namespace)?.checks ?? []
+            record.isNodeCritical = nodeChecks.status == .critical
+            var registration = record.registration
+            // Resolvers must not cache the instance for longer than it takes a check to notice a failure.
+            registration.ttl = (nodeChecks + record.checks).intervalSeconds.map { min($0, agent.dnsTTL) } ?? 0
             let key = registry.layout.primaryKey(service: record.name, id: storeID)
             let lease = Self.lease(from: known?.checks, to: record.checks)
             var intents: [Intent] = []
@@ -282,12 +306,13 @@ struct ConsulChanges: Sendable {
     }
 
     /// Begins the heartbeats of the checks that are named, and ends those of checks that are gone.
-    private func beats(
+    func beats(
         _ ids: [String], node: String, service: String, from old: [Check], to new: [Check], in namespace: Namespace
     ) -> [Intent] {
-        let gone = old.filter { old in old.ttl != nil && !new.contains { $0.id == old.id } }.map(\.id)
-        return (ids + gone.filter { !ids.contains($0) }).compactMap { id in
-            let (before, after) = (old.first { $0.id == id }, new.first { $0.id == id })
+        let (oldChecks, newChecks, named) = (old.byID, new.byID, Set(ids))
+        let gone = old.filter { $0.ttl != nil && newChecks[$0.id] == nil && !named.contains($0.id) }.map(\.id)
+        return (ids + gone).compactMap { id in
+            let (before, after) = (oldChecks[id], newChecks[id])
             guard before?.ttl != nil || after?.ttl != nil else { return nil }
             let beat = CheckBeat(node: node, check: id, service: service)
             let key = CheckBeat.key(node: node, check: id)
@@ -319,7 +344,7 @@ struct ConsulChanges: Sendable {
     }
 
     /// Applies what `body` makes; again when somebody else was quicker.
-    private func again(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
+    func again(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
         for _ in 0..<Self.triesMax {
             let intents = try body()
             if intents.isEmpty { return }

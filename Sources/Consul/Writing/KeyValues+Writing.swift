@@ -130,17 +130,36 @@ extension KeyValues {
         try checkDecidesAlone()
         let session = try Session(request.body, node: node)
         _ = try await again(request.namespace) { [session.intent(in: request.namespace)] }
-        return .consul(.object([("ID", .string(session.id))]), request)
+        return try .consul(.object([("ID", .string(session.id))]), request)
     }
 
     func session(_ id: String, _ tenant: Namespace) -> Session? {
         registry.entry(namespace: tenant.with(.consul), key: Session.key(of: id)).flatMap { Session($0) }
     }
 
-    func sessions(_ request: ConsulRequest, where isWanted: (Session) -> Bool) -> HTTPAnswer {
-        let found = registry.range(
-            namespace: request.namespace.with(.consul), lower: Session.keys.lower, upper: Session.keys.upper)
-        return .consul(.array(found.entries.compactMap { Session($0) }.filter(isWanted).map(\.shown)), request)
+    func sessions(_ request: ConsulRequest, where isWanted: @escaping (Session) -> Bool) throws(APIError) -> HTTPAnswer
+    {
+        try .consul(list: sessions(of: request.namespace).lazy.filter(isWanted).map(\.shown), request)
+    }
+
+    private func sessions(of tenant: Namespace) -> [Session] {
+        registry.range(namespace: tenant.with(.consul), lower: Session.keys.lower, upper: Session.keys.upper)
+            .entries.compactMap { Session($0) }
+    }
+
+    /// Gives the sessions that an earlier version stored their full lease.
+    func extendShortSessions() async throws(APIError) {
+        for namespace in registry.namespaces() where namespace.kind == .consul {
+            let tenant = namespace.with(.registrations)
+            for id in sessions(of: tenant).filter(\.hasShortLease).map(\.id) {
+                _ = try await again(tenant) {
+                    guard let session = session(id, tenant), session.hasShortLease, let entry = session.entry else {
+                        return []
+                    }
+                    return [session.intent(in: tenant, if: [.modRevision(entry.modRevision)])]
+                }
+            }
+        }
     }
 
     /// Begins the time of a session anew.
@@ -156,7 +175,7 @@ extension KeyValues {
                 throw APIError(ofConsul: error, failing: "The session was not renewed")
             }
         }
-        return .consul(.array([session.shown]), request)
+        return try .consul(.array([session.shown]), request)
     }
 
     func destroy(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {

@@ -36,13 +36,13 @@ extension ServiceRecord {
 
     /// The checks of a registration at an agent: one as `Check`, several as `Checks`.
     mutating func readChecks(_ body: JSONMembers) throws(APIError) {
-        let bodies = (try body.object("Check").map { [$0] } ?? []) + (try body.objects("Checks") ?? [])
+        let bodies = try Check.bodies(in: body)
         for (index, check) in bodies.enumerated() {
             let id = bodies.count == 1 ? "service:\(self.id)" : "service:\(self.id):\(index + 1)"
             let check = try Check(check, id: id, name: "Service '\(name)' check", isOfAgent: true)
-            checks.removeAll { $0.id == check.id }
             checks.append(check)
         }
+        checks = checks.withoutDuplicates
     }
 }
 

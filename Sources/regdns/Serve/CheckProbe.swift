@@ -45,7 +45,8 @@ struct CheckProbe: Sendable {
         do {
             let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .connectTimeout(TimeAmount(time)).connect(host: host, port: port).get()
-            try await channel.close()
+            // The service may have closed the connection first, which is not a failure.
+            try? await channel.close()
             return .passing("\(what): Success")
         } catch {
             return .critical("\(what): \(error)")

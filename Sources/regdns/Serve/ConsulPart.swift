@@ -18,9 +18,13 @@ struct ConsulPart: Service, ServerPart {
         clock: RegistryClock, logger: Logger
     ) {
         self.logger = logger
+        var signer: ConsulDoor.CheckSigner?
+        if case .etcd = settings.store {
+            signer = CheckSigningKey(node: settings.node, environment: ProcessFacts.environment, logger: logger).sign
+        }
         door = ConsulDoor(
             registry: registry, writer: writer, agent: settings.consulAgent, manners: Amalgam8Manners(clock: clock),
-            looksAtTokens: !settings.access.isOpen, decidesAlone: settings.gossip == nil
+            looksAtTokens: !settings.access.isOpen, decidesAlone: settings.gossip == nil, checkSigner: signer
         ) {
             // A node that has left its cluster knows of no others.
             let trips = (try? await gossip?.node.view())?.roundTrips ?? [:]
@@ -46,6 +50,10 @@ struct ConsulPart: Service, ServerPart {
                 "regdns_consul_checks", .gauge, help: "Checks of Consul's clients by which this node asks services.",
                 value: door.checkCount),
             MetricFamily(
+                "regdns_consul_probes_blocked_total", .counter,
+                help: "Probes of Consul checks that were not sent because their target is not allowed.",
+                value: door.blockedProbeCount),
+            MetricFamily(
                 "regdns_consul_waiting", .gauge, help: "Requests of Consul's clients that wait for a change.",
                 value: counts.waiting),
             MetricFamily(
@@ -67,7 +75,7 @@ struct ConsulPart: Service, ServerPart {
 extension ServeSettings {
     /// What this node is to Consul's clients.
     var consulAgent: ConsulAgent {
-        ConsulAgent(node: node, address: ownAddress, datacenter: consulDatacenter, version: Version.number)
+        ConsulAgent(node: node, address: ownAddress, datacenter: consulDatacenter, version: Version.number, dnsTTL: ttl)
     }
 
     /// Where services are that are registered here without an address: as other nodes are told, or where the HTTP port

@@ -1,0 +1,123 @@
+package import HTTPServer
+package import JSON
+package import RegistryStore
+
+/// Consul's state as `regdns export` reads it and `regdns import` writes it.
+extension ConsulDoor {
+    /// `InstanceAttributes.origin` of services registered through the Consul API.
+    package static let origin = ServiceRecord.origin
+
+    // MARK: Export
+
+    /// The `extra` of a Consul service, with the registrant of each check in a form that another server understands.
+    package func exportedExtra(of entry: Entry) -> [UInt8]? {
+        guard ServiceRecord.hasActiveChecks(entry), var record = ServiceRecord(entry)?.withoutDerivedChecks() else {
+            return entry.instance?.extra
+        }
+        for (index, check) in record.checks.enumerated() {
+            record.checks[index].registrant = changes.registrants.exportedMark(of: check, record, in: entry.namespace)
+        }
+        return record.extra.serialized()
+    }
+
+    /// A registered node with its checks; nil for other entries of `Namespace.Kind.consul`.
+    package func exportedNode(_ entry: Entry) -> JSONValue? { NodeRecord(entry)?.stored }
+
+    /// A session; nil for other entries of `Namespace.Kind.consul`.
+    package func exportedSession(_ entry: Entry) -> JSONValue? {
+        Session(entry).map { .object([("ID", .string($0.id))] + $0.fields) }
+    }
+
+    /// Whether a key of the store is a key of Consul's KV API.
+    package static func isKV(_ key: [UInt8]) -> Bool { KeyValues.name(ofKey: key) != nil }
+
+    /// The flags and the lock of a KV key; nil if it has neither.
+    package func exportedAttributes(ofKV key: [UInt8], in tenant: Namespace) -> JSONValue? {
+        KeyValues.name(ofKey: key).flatMap { keys.attributes(of: $0, tenant).stored }
+    }
+
+    // MARK: Import
+
+    private static func invalid(_ detail: String) -> APIError {
+        APIError(.badRequest, "Invalid Consul entry", detail: detail)
+    }
+
+    /// Writes an exported service and starts the heartbeats of its TTL checks.
+    ///
+    /// - Parameter isFromHere: whether the importing client is on this machine, as checks of loopback targets require.
+    package func importService(
+        _ registration: Registration, lease: LeaseRequest, isFromHere: Bool, in namespace: Namespace
+    ) async throws(APIError) {
+        guard let instance = registration.instance, var record = ServiceRecord(importing: instance) else {
+            throw Self.invalid("extra: expected the Node and ID that form the instance id, and valid Checks")
+        }
+        try Check.checkCount(record.checks.count)
+        let known = changes.record(ofService: record.storeID, in: namespace)
+        let knownChecks = (known?.checks ?? []).byID
+        for (index, check) in record.checks.enumerated() {
+            try checkBeats(check)
+            guard check.needsLocalRegistrant, CheckRegistrants.claimsLocal(check) else { continue }
+            if record.node != agent.node {
+                // Being on this machine proves nothing about the machine of another node.
+                let same = knownChecks[check.id].flatMap { $0.hasSameProbe(as: check) ? $0 : nil }
+                record.checks[index].registrant = same.map(\.registrant) ?? CheckRegistrants.remote
+            } else if isFromHere {
+                changes.registrants.markLocal(&record.checks[index], of: record, in: namespace)
+            } else {
+                throw Self.invalid(
+                    "check \"\(check.id)\" probes loopback or a host name; run the import on the server's machine")
+            }
+        }
+        let isProbed = record.checks.contains { CheckQuestion($0) != nil }
+        var registration = registration
+        registration.instance = InstanceAttributes(
+            service: instance.service, id: instance.id, tags: instance.tags, status: instance.status,
+            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
+            extra: isProbed ? record.extra.serialized() : instance.extra, origin: instance.origin)
+        let put = Intent.put(
+            namespace: namespace, key: changes.registry.layout.primaryKey(service: instance.service, id: instance.id),
+            value: .registration(registration), lease: lease)
+        let beats = changes.beats(
+            record.checks.map(\.id), node: record.node, service: record.storeID, from: known?.checks ?? [],
+            to: record.checks, in: namespace)
+        try await changes.apply([put] + beats)
+    }
+
+    package func importNode(_ value: JSONValue, in namespace: Namespace) async throws(APIError) {
+        guard let node = NodeRecord(stored: value), !node.name.isEmpty,
+            node.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
+        else { throw Self.invalid("consul_node: expected a name in Node, and valid Checks") }
+        try await changes.change(node: node.name, in: namespace, beats: node.checks.map(\.id)) { _ in node }
+    }
+
+    package func importSession(_ value: JSONValue, in namespace: Namespace) async throws(APIError) {
+        guard let id = value.member("ID")?.stringValue, !id.isEmpty else {
+            throw Self.invalid("consul_session: expected a string in ID")
+        }
+        guard keys.decidesAlone else {
+            throw Self.invalid("consul_session: a gossip cluster has no sessions; use --store etcd")
+        }
+        let session = Session(id: id, stored: value)
+        try session.checkTTL()
+        try await changes.apply([session.intent(in: namespace, if: [])])
+    }
+
+    /// Writes a KV key with its flags. A lock that is held on this server stays with its holder, and the exported lock
+    /// is restored only if its session exists.
+    package func importKV(
+        _ key: [UInt8], value: [UInt8], attributes exported: JSONValue?, lease: LeaseRequest, in tenant: Namespace
+    ) async throws(APIError) {
+        guard let name = KeyValues.name(ofKey: key) else { throw KeyValues.missingName }
+        let exported = KeyAttributes(stored: exported)
+        try await changes.again {
+            var attributes = keys.attributes(of: name, tenant)
+            attributes.flags = exported.flags
+            attributes.lockIndex = max(attributes.lockIndex, exported.lockIndex)
+            if attributes.session == nil, let id = exported.session, keys.session(id, tenant) != nil {
+                attributes.session = id
+            }
+            let put = Intent.put(namespace: keys.namespace(of: tenant), key: key, value: .bytes(value), lease: lease)
+            return [put] + attributes.intents(KeyValues.attributesKey(of: name), in: tenant)
+        }
+    }
+}

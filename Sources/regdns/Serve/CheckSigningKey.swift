@@ -1,0 +1,64 @@
+import Basics
+import Cryptography
+import FoundationEssentials
+import Logging
+import Synchronization
+
+/// The key that signs Consul checks registered from this machine when the store is an etcd cluster, where any client
+/// could write an unsigned mark. It is read from its file, or created, when the first such check needs it.
+final class CheckSigningKey: Sendable {
+    private static let size = 32
+
+    /// Nil when the process has no state directory.
+    private let directory: String?
+    private let name: String
+    private let logger: Logger
+    private let key = Mutex<SecretOctets?>(nil)
+
+    init(node: String, environment: [String: String], logger: Logger) {
+        func variable(_ name: String) -> String? { environment[name].flatMap { $0.hasPrefix("/") ? $0 : nil } }
+        // systemd separates several state directories with colons.
+        let ofUnit = variable("STATE_DIRECTORY").map { String($0.prefix { $0 != ":" }) }
+        let ofUser = variable("XDG_STATE_HOME") ?? variable("HOME").map { $0 + "/.local/state" }
+        directory = ofUnit ?? ofUser.map { $0 + "/regdns" }
+        name = "check-key-" + PercentEncoding.part(node)
+        self.logger = logger
+    }
+
+    /// HMAC-SHA-256, in hexadecimal.
+    func sign(_ message: [UInt8]) -> String {
+        let secret = key.withLock { key in
+            let secret = key ?? load()
+            key = secret
+            return secret
+        }
+        return HexText.lower(HashFunction.sha256.authenticationCode(of: message, key: secret).octets)
+    }
+
+    private func load() -> SecretOctets {
+        let path = directory.map { $0 + "/" + name }
+        if let path, let stored = try? TextFile.read(path, maxBytes: Self.size), stored.count == Self.size {
+            return SecretOctets(stored)
+        }
+        let created = [UInt8].random(count: Self.size)
+        if !save(created) {
+            logger.warning(
+                "cannot save the key that signs loopback checks; set XDG_STATE_HOME, or they stop at a restart",
+                metadata: ["file": "\(path ?? name)"])
+        }
+        return SecretOctets(created)
+    }
+
+    private func save(_ key: [UInt8]) -> Bool {
+        guard let directory else { return false }
+        do {
+            try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+            let file = try StreamFile.writing(directory + "/" + name)
+            try file.write(key)
+            try file.finish()
+            return true
+        } catch {
+            return false
+        }
+    }
+}

@@ -1,0 +1,67 @@
+import JSON
+import RegistryStore
+import Testing
+
+@testable import Consul
+@testable import HTTPServer
+
+@Suite("Limits of the Consul API", .timeLimit(.minutes(1)))
+struct ConsulLimitTests {
+    @Test("Checks are counted before they are read", arguments: ["agent/service", "catalog"])
+    func checkCount(route: String) async throws {
+        let bench = try ConsulBench()
+        let checks = Array(repeating: "{}", count: Check.countLimit + 1).joined(separator: ",")
+        let body = #"{"Name":"web","Node":"far","Address":"10.1.0.1","Checks":[\#(checks)]}"#
+        let answer = await bench.ask(.put, "/v1/\(route)/register", body)
+        #expect(answer.status == .badRequest && answer.text.hasPrefix("Too many checks"), "\(answer.text)")
+    }
+
+    @Test("Checks for a service of the catalog are written together")
+    func oneWrite() async throws {
+        let bench = try ConsulBench()
+        let node = #""Node":"far","Address":"10.1.0.1""#
+        try await bench.put("/v1/catalog/register", #"{\#(node),"Service":{"Service":"web"}}"#)
+        let before = bench.registry.revision
+        let checks = ["a", "b", "a"].map { #"{"CheckID":"\#($0)","ServiceID":"web"}"# }.joined(separator: ",")
+        try await bench.put("/v1/catalog/register", #"{\#(node),"Checks":[\#(checks)]}"#)
+        #expect(bench.registry.revision == before + 1)
+        #expect(try await bench.json("/v1/health/checks/web").count == 2)
+    }
+
+    private static let lists = [
+        "agent/services", "agent/checks", "agent/health/service/name/web", "catalog/services", "catalog/nodes",
+        "catalog/service/web", "catalog/node/n1", "catalog/node-services/n1", "health/service/web",
+        "health/service/web?near=_agent", "health/checks/web", "health/node/n1", "health/state/any", "kv/?recurse",
+        "kv/?keys", "session/list",
+    ]
+
+    @Test("Lists stop at the response limit")
+    func responseLimit() async throws {
+        let bench = try ConsulBench()
+        try await bench.register(#"{"Name":"web","Check":{"TTL":"30s","Status":"passing"}}"#)
+        try await bench.put("/v1/kv/a-long-key", "1")
+        try await bench.put("/v1/session/create")
+        for list in Self.lists {
+            #expect(await bench.ask(.get, "/v1/\(list)").status == .ok, "\(list)")
+            let answer = await ResponseLimit.$bytes.withValue(5) { await bench.ask(.get, "/v1/\(list)") }
+            #expect(answer.status == .badRequest && answer.text.contains("ask for less"), "\(list)")
+        }
+    }
+
+    @Test("Indentation counts towards the limit")
+    func indentation() throws {
+        let compact = Array(#"{"a":[1,{}],"b\",:[\\":[]}"#.utf8)
+        let expected = #"""
+            {
+                "a": [
+                    1,
+                    {}
+                ],
+                "b\",:[\\": []
+            }
+            """#
+        #expect(String(decoding: try PrettyJSON.indented(compact), as: UTF8.self) == expected)
+        let limited = ResponseLimit.$bytes.withValue(expected.utf8.count - 1) { try? PrettyJSON.indented(compact) }
+        #expect(limited == nil)
+    }
+}
