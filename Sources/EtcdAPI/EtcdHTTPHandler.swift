@@ -28,7 +28,7 @@ package struct EtcdHTTPHandler: Sendable {
     /// The server's metrics as Prometheus text; nil when nobody writes it.
     private let metricsPage: @Sendable () -> [UInt8]?
     /// What v2 shows beside the keys of `keyspace`; nil when that has all.
-    private let wide: WideKeyspace?
+    package let wide: WideKeyspace?
     /// Who may ask for what on the etcd port; nil: everybody for everything.
     let pages: GuardedPages?
     /// Whose keys it shows besides; nil without a gate.

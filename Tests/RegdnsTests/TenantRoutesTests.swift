@@ -45,6 +45,11 @@ struct TenantRoutesTests {
         "GET /api/v1/events": [Question(path: "/api/v1/events")],
         "GET /api/v1/skipped": [Question(path: "/api/v1/skipped")],
         "GET /api/v1/lookup": [Question(path: "/api/v1/lookup?name=web.skydns.local")],
+        "GET /api/v1/export": [Question(path: "/api/v1/export?sources=true")],
+        "POST /api/v1/import": [
+            Question(path: "/api/v1/import", body: #"{"instance":\#(registration)}"#),
+            Question(path: "/api/v1/import", body: #"{"key":"/skydns/local/skydns/web/x","value":"x"}"#),
+        ],
         "GET /api/v1/definitions": [Question(path: "/api/v1/definitions")],
         "GET /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web")],
         "PUT /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web", body: "{}")],

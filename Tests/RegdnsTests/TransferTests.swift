@@ -93,8 +93,8 @@ struct TransferTests {
     func refusals(isDry: Bool) async throws {
         let server = try await RunningServer()
         let cases = [
-            ("{", "3: is no JSON at column 2: expected a member's name"),
-            (#"{"instances":{}}"#, #"4: expected an object with "instance", "definition" or "key""#),
+            ("{", "3: is not valid JSON at column 2: expected a member's name"),
+            (#"{"instances":{}}"#, #"4: expected an object with "instance", "definition", "key""#),
             (#"{"instance":{"instance_id":"x"}}"#, #"5: expected the name of a service in "instance"."service_name""#),
             (
                 #"{"instance":{"service_name":"s","instance_id":"x","endpoint":{"type":"tpc","value":"h"}}}"#,
@@ -102,7 +102,7 @@ struct TransferTests {
             ),
             (#"{"definition":"d","value":[]}"#, #"7: expected an object in "value""#),
             (#"{"definition":"d","value":{"docker_hash":1}}"#, "8: d: "),
-            (#"{"key":"a","value":""}"#, #"9: expected a key like "/a/b" in "key""#),
+            (#"{"key":"a","value_base64":"?"}"#, #"9: expected Base64 in "value_base64""#),
             (#"{"key":"/a","value":"","ttl":-1}"#, #"10: expected whole seconds in "ttl""#),
         ]
         let text = ([Self.header, ""] + cases.map(\.0) + [" ", Self.lines[3]]).joined(separator: "\n")

@@ -7,6 +7,11 @@ package enum BodyCheck {
         reason { () throws(APIError) in _ = try RegistrationBody(parsing: body) }
     }
 
+    /// Why the `instance` of an export line would be rejected; nil if it is valid.
+    package static func refusal(ofImported body: [UInt8], isPlain: Bool) -> String? {
+        reason { () throws(APIError) in _ = try ImportedInstance.registration(body, isPlain: isPlain) }
+    }
+
     /// Why a definition would be refused; nil when it would not.
     package static func refusal(ofDefinition body: [UInt8], of service: String) -> String? {
         reason { () throws(APIError) in

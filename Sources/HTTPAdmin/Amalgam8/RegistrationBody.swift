@@ -8,7 +8,7 @@ struct RegistrationBody: Sendable {
     let endpointType: String
     let endpoint: String
     let lease: LeaseWish
-    /// Upper case; never empty.
+    /// Upper case and never empty, except under `Rules.exactImport`.
     let status: String
     let tags: [String]
     /// Compact JSON; nil when none was given.
@@ -20,11 +20,19 @@ struct RegistrationBody: Sendable {
     let text: String
     let answerTTL: UInt32
 
-    private static let endpointTypes: Set<String> = ["tcp", "udp", "http", "https", "user"]
+    enum Rules {
+        case registration
+        /// Any status and any size that the store accepts.
+        case plainImport
+        /// In addition any endpoint, and the status is not normalized.
+        case exactImport
+    }
+
+    static let endpointTypes: Set<String> = ["tcp", "udp", "http", "https", "user"]
     private static let statuses: Set<String> = ["UP", "STARTING", "OUT_OF_SERVICE"]
 
     /// Reads and checks in the original's order: JSON and its types, then what is required, then limits.
-    init(parsing bytes: [UInt8]) throws(APIError) {
+    init(parsing bytes: [UInt8], rules: Rules = .registration) throws(APIError) {
         let members = try JSONMembers(parsing: bytes, failure: Self.failed)
         let service = try members.string("service_name") ?? ""
         let endpoint = try members.object("endpoint")
@@ -46,32 +54,34 @@ struct RegistrationBody: Sendable {
         guard endpoint != nil else {
             throw APIError(.badRequest, "Instance endpoint is required", detail: "endpoint: it is missing")
         }
-        guard !endpointType.isEmpty, !endpointValue.isEmpty else {
+        guard rules == .exactImport || !endpointType.isEmpty && !endpointValue.isEmpty else {
             throw APIError(
                 .badRequest, "Endpoint type or value are missing",
                 detail: "endpoint.\(endpointType.isEmpty ? "type" : "value"): it is missing or empty")
         }
-        guard Self.endpointTypes.contains(endpointType) else {
+        guard rules == .exactImport || Self.endpointTypes.contains(endpointType) else {
             throw APIError(
                 .badRequest, "Endpoint type is invalid",
                 detail: "endpoint.type: \"\(endpointType)\" is not one of tcp, udp, http, https, user")
         }
         let upper = status.isEmpty ? "UP" : status.uppercased()
-        guard Self.statuses.contains(upper) else {
+        guard rules != .registration || Self.statuses.contains(upper) else {
             throw APIError(
                 .badRequest, "Valid statuses are: UP, STARTING, OUT_OF_SERVICE",
                 detail: "status: \"\(status)\" is none of them")
         }
-        try APIError.check("service name", service.utf8.count, bound: 64)
-        try APIError.check("endpoint value", endpointValue.utf8.count, bound: 128)
-        try APIError.check("metadata", rawMetadata?.count ?? 0, bound: 1024)
-        try APIError.check("instance id", instanceID?.utf8.count ?? 0, bound: 255)
-        try APIError.check("text", text.utf8.count, bound: 1024)
+        if rules == .registration {
+            try APIError.check("service name", service.utf8.count, bound: 64)
+            try APIError.check("endpoint value", endpointValue.utf8.count, bound: 128)
+            try APIError.check("metadata", rawMetadata?.count ?? 0, bound: 1024)
+            try APIError.check("instance id", instanceID?.utf8.count ?? 0, bound: 255)
+            try APIError.check("text", text.utf8.count, bound: 1024)
+        }
 
         self.service = service
         self.endpointType = endpointType
         self.endpoint = endpointValue
-        self.status = upper
+        self.status = rules == .exactImport ? status : upper
         metadata = rawMetadata.map(Self.stored)
     }
 

@@ -17,6 +17,7 @@ tags:
   - {name: services, description: 'What runs under which name'}
   - {name: lookup, description: 'What the DNS answers and why'}
   - {name: definitions, description: 'What a service is beside where it runs'}
+  - {name: transfer, description: 'Export and import everything in a namespace'}
   - {name: operations, description: 'Whether the server is alive, ready and well'}
   - {name: sources, description: 'Services that do not register themselves'}
   - {name: cluster, description: 'Members, keys and data of the cluster; without --gossip each call answers 409'}
@@ -350,6 +351,46 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/export:
+    get:
+      operationId: Export
+      tags: [transfer]
+      summary: Export all entries of the namespace
+      description: >-
+        Streams the lines that regdns export writes after its header. A complete response ends with the line
+        {"end":true}.
+      parameters:
+        - {name: sources, in: query, description: 'Whether to include the instances that sources discovered', schema: {type: string, enum: ['true', 'false']}}
+      responses:
+        <<: *tenant
+        '200': {description: 'One JSON object per line', content: {application/x-ndjson: {}}}
+  /api/v1/import:
+    post:
+      operationId: Import
+      tags: [transfer]
+      summary: Import one entry
+      description: >-
+        The body is one line of an export, of up to 10 MiB, for an instance, a key, a Consul node or a Consul session.
+        It replaces the entry of the same name.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: An entry
+              properties:
+                instance: {description: 'An instance, with its other fields in details'}
+                key: {description: 'A key, with its value in value or value_base64'}
+                consul_node: {description: 'A node of the Consul API'}
+                consul_session: {description: 'A session of the Consul API'}
+              example: {key: /config/color, value: blue}
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Done'}
+        '403': {$ref: '#/components/responses/Full'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '410': {$ref: '#/components/responses/Gone'}
   /uptime:
     get:
       operationId: Uptime

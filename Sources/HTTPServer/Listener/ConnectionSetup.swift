@@ -89,8 +89,8 @@ struct ConnectionSetup: Sendable {
         guard !head.expectsWonders else { return .refused(.expectation, nil) }
         let call = HTTPCall(
             method: head.method, target: head.target, headers: head.fields, bodyLength: head.bodyLength, origin: origin)
-        if case .known(let length) = call.bodyLength, length > limits.bodyBytes {
-            return .refused(.bodyTooLong(bound: limits.bodyBytes), call)
+        if case .known(let length) = call.bodyLength, length > limits.bodyLimit(of: call) {
+            return .refused(.bodyTooLong(bound: limits.bodyLimit(of: call)), call)
         }
         return .taken(call, responder.plan(call))
     }

@@ -108,8 +108,9 @@ final class HTTP2Exchange: HTTP2Request {
 
     func received(_ octets: [UInt8]) {
         guard case .receiving = state else { return }
-        guard body.count + octets.count <= setup.limits.bodyBytes else {
-            return refuse(.bodyTooLong(bound: setup.limits.bodyBytes), of: request?.call)
+        let limit = setup.limits.bodyLimit(of: request?.call)
+        guard body.count + octets.count <= limit else {
+            return refuse(.bodyTooLong(bound: limit), of: request?.call)
         }
         guard connection.reserve(ofBody: octets.count) else {
             return refuse(.noMemory(octets: octets.count), of: request?.call)

@@ -234,7 +234,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func readBody(_ context: ChannelHandlerContext) throws(RequestError) -> Bool {
         while let octets = try requests.nextOfBody() {
             guard case .read = request?.plan else { continue }
-            let bound = setup.limits.bodyBytes
+            let bound = setup.limits.bodyLimit(of: request?.call)
             guard body.count + octets.readableBytes <= bound else {
                 refuse(.bodyTooLong(bound: bound), of: request?.call, context: context)
                 return false

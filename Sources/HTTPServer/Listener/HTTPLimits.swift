@@ -9,6 +9,8 @@ package struct HTTPLimits: Sendable {
     package var headerFields = 100
     /// Octets of a body.
     package var bodyBytes = 1 << 20
+    /// Overrides `bodyBytes` for requests with these paths.
+    package var bodyBytesByPath: [Substring: Int] = [:]
     /// Octets of bodies and unsent answers that all connections together may hold.
     package var heldBytes = 256 << 20
     /// Octets of the bodies that the requests of one HTTP/2 connection may hold of these.
@@ -38,4 +40,6 @@ package struct HTTPLimits: Sendable {
     package var drainTimeout: Duration = .seconds(10)
 
     package init() {}
+
+    func bodyLimit(of call: HTTPCall?) -> Int { call.flatMap { bodyBytesByPath[$0.path] } ?? bodyBytes }
 }

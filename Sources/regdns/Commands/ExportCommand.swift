@@ -33,9 +33,11 @@ struct ExportCommand: AsyncParsableCommand {
             try target.map { path throws(StreamFile.Failure) in try StreamFile.writing(path) } ?? .standardOutput
         }
         var count = 0
+        let isLossless: Bool
         do {
             var text = TransferEntry.Header.line + [UInt8(ascii: "\n")]
-            try await RegistryDump(api, KeptServer(api, connections: 1), hasSources: sources).run { entry in
+            let dump = RegistryDump(api, KeptServer(api, connections: 1), hasSources: sources)
+            isLossless = try await dump.run { entry in
                 text += entry.line + [UInt8(ascii: "\n")]
                 count += 1
                 progress.show("exporting: \(count) entries")
@@ -52,6 +54,11 @@ struct ExportCommand: AsyncParsableCommand {
             throw error
         }
         progress.clear()
+        if !isLossless {
+            StandardStreams.complain(
+                "regdns: this server is too old for a lossless export: health checks, Eureka and Consul fields, binary "
+                    + "values and some keys are missing")
+        }
         if let target { StandardStreams.complain("regdns: \(PlainText.oneLine(target)): holds \(count) entries") }
     }
 

@@ -45,13 +45,14 @@ struct ImportCommand: AsyncParsableCommand {
         _ = try await api.definitions()
         let server = KeptServer(api, connections: RegistryImport.requestsMax)
         var present: [Int: Int] = [:]
-        try await RegistryDump(api, server, hasSources: true).run { entry in
+        let hasTransferAPI = try await RegistryDump(api, server, hasSources: true).run { entry in
             let trace = entry.trace
             present[trace.identity] = trace.content
             progress.show("looking at what is there: \(present.count) entries")
         }
         let isDry = isDry
-        var work = RegistryImport(server: server, lease: lease, isDry: isDry) { outcome, entry in
+        let upload = EntryUpload(server: server, hasTransferAPI: hasTransferAPI)
+        var work = RegistryImport(upload: upload, lease: lease, isDry: isDry) { outcome, entry in
             guard isDry, format == .table, outcome != .unchanged else { return }
             progress.clear()
             StandardStreams.print(PlainText.oneLine("\(outcome.rawValue) \(entry.name)"))
@@ -92,21 +93,25 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     private func readHeader(_ lines: inout LineReader) async throws(UserError) {
-        let line: LineReader.Line?
+        var line: LineReader.Line?
         do throws(StreamFile.Failure) {
-            line = try await lines.next()
+            repeat { line = try await lines.next() } while line?.isBlank == true
         } catch {
             throw unreadable(error)
         }
+        if let text = line?.text, text.starts(with: [0xFF, 0xFE]) || text.starts(with: [0xFE, 0xFF]) {
+            throw UserError(what: place, why: "is encoded as UTF-16", remedy: "save it as UTF-8")
+        }
+        let location = "\(place):\(line?.number ?? 1)"
         let header = line?.text.flatMap { try? JSONValue.parse($0) }
         guard header?.member("format")?.stringValue == TransferEntry.Header.format else {
             throw UserError(
-                what: "\(place):1", why: "expected \(String(decoding: TransferEntry.Header.line, as: UTF8.self))",
+                what: location, why: "expected \(String(decoding: TransferEntry.Header.line, as: UTF8.self))",
                 remedy: "name a file that 'regdns export' has written")
         }
         guard header?.member("version")?.int64Value == Int64(TransferEntry.Header.version) else {
             throw UserError(
-                what: "\(place):1",
+                what: location,
                 why: "its format has version \(header?.member("version")?.line ?? "none"), expected "
                     + "\(TransferEntry.Header.version)",
                 remedy: "import it with the version of regdns that has written it")

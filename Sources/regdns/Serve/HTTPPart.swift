@@ -33,6 +33,7 @@ final class HTTPPart: Service, ServerPart {
         self.hangReport = hangReport
         self.tls = tls
         var limits = HTTPLimits()
+        limits.bodyBytesByPath[TransferAPI.importPath[...]] = TransferAPI.importBodyLimit
         // A client that connects before it has something to ask has as long as it had for its first request.
         limits.undecidedTimeout = limits.headTimeout
         self.limits = limits

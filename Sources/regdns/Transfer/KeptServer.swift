@@ -70,6 +70,26 @@ struct KeptServer: Sendable {
         }
     }
 
+    /// Streams a response of newline-terminated lines.
+    ///
+    /// - Returns: false if the server does not have the route.
+    func lines(_ path: String, _ take: ([UInt8]) async throws -> Void) async throws -> Bool {
+        var (head, body) = try await open(path)
+        defer { body.finish() }
+        if head.status == .notFound { return false }
+        try await accept(head, &body)
+        var line: [UInt8] = []
+        while let piece = try await next(&body) {
+            let parts = Array(piece.readableBytesView).split(separator: 0x0A, omittingEmptySubsequences: false)
+            for part in parts.dropLast() {
+                try await take(line + part)
+                line = []
+            }
+            line += parts.last ?? []
+        }
+        return true
+    }
+
     /// Follows the changes of the registry until the connection ends.
     ///
     /// - Parameter revision: changes after this one come first.

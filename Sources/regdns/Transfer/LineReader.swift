@@ -4,6 +4,8 @@ struct LineReader {
         let number: Int
         /// Nil for one that is too long to be kept.
         let text: [UInt8]?
+
+        var isBlank: Bool { text?.allSatisfy { $0 == 0x20 || $0 == 0x09 || $0 == 0x0D } ?? false }
     }
 
     /// More than any entry takes.
@@ -18,6 +20,11 @@ struct LineReader {
     private(set) var octets = 0
 
     init(_ file: StreamFile) { self.file = file }
+
+    /// Editors on Windows start a UTF-8 file with a byte order mark.
+    static func withoutByteOrderMark(_ text: [UInt8]) -> [UInt8] {
+        text.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(text.dropFirst(3)) : text
+    }
 
     /// Nil at the end; a last line may lack its end.
     mutating func next() async throws(StreamFile.Failure) -> Line? {
@@ -41,6 +48,6 @@ struct LineReader {
 
     private mutating func ended(_ line: [UInt8], _ length: Int) -> Line {
         number += 1
-        return Line(number: number, text: length <= Self.octetsMax ? line : nil)
+        return Line(number: number, text: length <= Self.octetsMax ? Self.withoutByteOrderMark(line) : nil)
     }
 }

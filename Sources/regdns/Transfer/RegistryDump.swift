@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// Reads all that a server holds for one tenant: definitions, then instances by service, then keys that are none.
+/// Reads all entries that a server holds for one namespace.
 struct RegistryDump {
     private let api: APIClient
     private let server: KeptServer
@@ -15,9 +15,35 @@ struct RegistryDump {
         self.hasSources = hasSources
     }
 
-    func run(_ take: (TransferEntry) async throws -> Void) async throws {
+    /// - Returns: false if the server predates `TransferAPI`. The entries are then limited to what its other APIs show.
+    func run(_ take: (TransferEntry) async throws -> Void) async throws -> Bool {
+        var isComplete = false
+        let hasTransferAPI = try await server.lines(TransferAPI.exportPath + "?sources=\(hasSources)") { line in
+            isComplete = line == TransferAPI.endLine
+            guard !isComplete else { return }
+            let entry: TransferEntry
+            do throws(TransferEntry.Fault) {
+                entry = try TransferEntry(line: line)
+            } catch {
+                throw UserError(.refused, what: "an entry from the server", why: error.why, remedy: Self.sameVersion)
+            }
+            try await take(entry)
+        }
+        if !hasTransferAPI {
+            try await readOtherAPIs(take)
+        } else if !isComplete {
+            throw UserError(
+                .refused, what: "the server", why: "stopped before it had sent all entries", remedy: "try again")
+        }
+        return hasTransferAPI
+    }
+
+    private static let sameVersion = "use the same version of regdns as the server"
+
+    /// Reads definitions, then instances by service, then the keys that are not instances.
+    private func readOtherAPIs(_ take: (TransferEntry) async throws -> Void) async throws {
         for (service, definition) in try await api.definitions() {
-            try await take(TransferEntry(service: service, definition: definition))
+            try await take(TransferEntry(kind: .definition(service: service, text: definition.serialized())))
         }
         // Keys of etcd's clients that are instances, too, with the whole of their leases.
         var leases: [String: Int64] = [:]
@@ -29,7 +55,10 @@ struct RegistryDump {
                 if let seconds = record.member("ttl")?.int64Value { leases[key] = seconds }
                 return
             }
-            guard let entry = TransferEntry(record: record) else { return }
+            let lease = TransferEntry.Lease(seconds: record.member("ttl")?.int64Value)
+            guard let id = record.member("id")?.stringValue,
+                let entry = try? TransferEntry(instance: record, id: id, details: nil, lease: lease)
+            else { return }
             known.insert(entry.trace.identity)
             if hasSources || source?.contains("@") != true { try await take(entry) }
         }
@@ -38,7 +67,8 @@ struct RegistryDump {
                 !Self.isInstance(value, known)
             else { return }
             let seconds = leases[key] ?? node.member("ttl")?.int64Value
-            try await take(TransferEntry(key: key, value: value, seconds: seconds))
+            let pair = TransferEntry.Key(key: Array(key.utf8), value: Array(value.utf8))
+            try await take(TransferEntry(kind: .key(pair), lease: .init(seconds: seconds)))
         }
     }
 

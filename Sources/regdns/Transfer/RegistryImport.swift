@@ -1,8 +1,4 @@
-import HTTPAdmin
 import HTTPClient
-import JSON
-import NIOHTTP1
-import RegistryStore
 
 /// Writes entries to a server, several at once. What is there already and needs no renewal is not sent, so that a run
 /// after one that was interrupted is short.
@@ -44,7 +40,7 @@ struct RegistryImport {
     /// Requests at once.
     static let requestsMax = 16
 
-    let server: KeptServer
+    let upload: EntryUpload
     /// What the server has, by identity.
     var present: [Int: Int] = [:]
     /// In place of the leases of the file; nil keeps them.
@@ -56,10 +52,10 @@ struct RegistryImport {
     private(set) var summary = Summary()
 
     init(
-        server: KeptServer, lease: TransferEntry.Lease?, isDry: Bool,
+        upload: EntryUpload, lease: TransferEntry.Lease?, isDry: Bool,
         tell: @escaping (Outcome, TransferEntry) -> Void = { _, _ in }
     ) {
-        self.server = server
+        self.upload = upload
         self.lease = lease
         self.isDry = isDry
         self.tell = tell
@@ -82,17 +78,21 @@ struct RegistryImport {
     mutating func run(_ lines: inout LineReader, progress: (Int) -> Void) async throws {
         try await withThrowingTaskGroup(of: Sent.self) { group in
             var underWay: Set<Int> = []
+            var lastKind = ""
             while let line = try await lines.next() {
                 progress(lines.octets)
                 guard let entry = read(line) else { continue }
                 let trace = entry.trace
-                // Of two lines for one entry the later one counts.
-                while underWay.count >= Self.requestsMax || underWay.contains(trace.identity) {
+                // Entries depend on those of earlier kinds, such as a lock on its session.
+                let limit = entry.identity.kind == lastKind ? Self.requestsMax : 1
+                lastKind = entry.identity.kind
+                // Of two lines for one entry, the later one wins.
+                while underWay.count >= limit || underWay.contains(trace.identity) {
                     guard let sent = try await group.next() else { break }
                     underWay.remove(sent.identity)
                     try take(sent)
                 }
-                if isDry, let why = Self.refusal(of: entry) {
+                if let why = upload.refusal(of: entry, isDry: isDry) {
                     summary.add(Refusal(line: line.number, name: entry.name, why: why))
                     continue
                 }
@@ -105,8 +105,8 @@ struct RegistryImport {
                 }
                 tell(outcome, entry)
                 underWay.insert(trace.identity)
-                let server = server
-                group.addTask { await Self.send(entry, to: server, trace.identity, line.number, outcome) }
+                let upload = upload
+                group.addTask { await Self.send(entry, by: upload, trace.identity, line.number, outcome) }
             }
             while let sent = try await group.next() { try take(sent) }
         }
@@ -118,10 +118,10 @@ struct RegistryImport {
             summary.add(Refusal(line: line.number, why: "has more than \(LineReader.octetsMax) bytes"))
             return nil
         }
-        if text.allSatisfy({ $0 == 0x20 || $0 == 0x09 || $0 == 0x0D }) { return nil }
+        if line.isBlank || text == TransferAPI.endLine { return nil }
         do throws(TransferEntry.Fault) {
             var entry = try TransferEntry(line: text)
-            if entry.lease.isEnding, let lease { entry.lease = lease }
+            if entry.lease.isEnding, let lease { entry.replaceLease(with: lease) }
             return entry
         } catch {
             summary.add(Refusal(line: line.number, why: error.why))
@@ -150,23 +150,14 @@ struct RegistryImport {
 
     // MARK: One entry
 
-    /// What the server would say, as far as this can be known without it.
-    private static func refusal(of entry: TransferEntry) -> String? {
-        switch entry.kind {
-        case .instance: BodyCheck.refusal(ofInstance: (entry.body ?? .null).serialized())
-        case .definition(let text): BodyCheck.refusal(ofDefinition: text.serialized(), of: entry.name)
-        case .key: nil
-        }
-    }
-
     private static func send(
-        _ entry: TransferEntry, to server: KeptServer, _ identity: Int, _ line: Int, _ outcome: Outcome
+        _ entry: TransferEntry, by upload: EntryUpload, _ identity: Int, _ line: Int, _ outcome: Outcome
     ) async -> Sent {
         var sent = Sent(identity: identity, line: line, name: entry.name, outcome: outcome)
         do throws(UserError) {
-            let reply = try await put(entry, server)
+            let reply = try await upload.send(entry)
             do throws(UserError) {
-                try server.accept(reply)
+                try upload.server.accept(reply)
             } catch {
                 // Whoever is not let in now is not let in with the next entry either.
                 if reply.status == 401 || reply.status == 503 { sent.failure = error } else { sent.refusal = error.why }
@@ -175,26 +166,5 @@ struct RegistryImport {
             sent.failure = error
         }
         return sent
-    }
-
-    private static func put(_ entry: TransferEntry, _ server: KeptServer) async throws(UserError) -> HTTPReply {
-        let json = "application/json"
-        switch entry.kind {
-        case .instance:
-            let body = (entry.body ?? .null).serialized()
-            return try await server.send(.POST, "/api/v1/instances", type: json, body: body)
-        case .definition(let definition):
-            let path = "/api/v1/definitions/\(PercentEncoding.part(entry.name))"
-            return try await server.send(.PUT, path, type: json, body: definition.serialized())
-        case .key(let value):
-            let parts = entry.name.split(separator: "/", omittingEmptySubsequences: false).map {
-                PercentEncoding.part(String($0))
-            }
-            var form = "value=" + PercentEncoding.part(value)
-            if case .seconds(let seconds) = entry.lease { form += "&ttl=\(seconds)" }
-            return try await server.send(
-                .PUT, "/v2/keys" + parts.joined(separator: "/"), type: "application/x-www-form-urlencoded",
-                body: Array(form.utf8))
-        }
     }
 }

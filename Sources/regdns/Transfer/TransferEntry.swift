@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// One entry of a registry as a line of `export`, and what `import` sends of it.
+/// One entry of a registry, as `export` writes it on a line and `import` reads it.
 struct TransferEntry: Sendable {
     /// The first line of a file.
     struct Header {
@@ -13,173 +13,141 @@ struct TransferEntry: Sendable {
         }
     }
 
-    /// How long it is there without being renewed.
+    /// How long the entry lives without a renewal.
     enum Lease: Hashable, Sendable {
         case seconds(Int64)
         case never
-        /// What the server gives.
+        /// The server's default.
         case usual
 
         var isEnding: Bool { self != .never }
+
+        /// Nil for no lease.
+        init(seconds: Int64?) { self = seconds.map { .seconds($0) } ?? .never }
+    }
+
+    /// A key of the etcd API or of Consul's KV API.
+    struct Key: Sendable {
+        let key: [UInt8]
+        let value: [UInt8]
+        /// The etcd v3 lease that the key is attached to.
+        var leaseID: Int64?
+        /// The flags and the lock of a Consul key.
+        var consul: JSONValue?
     }
 
     enum Kind: Sendable {
-        /// An instance, with the members that the server takes besides its lease.
-        case instance([(String, JSONValue)])
-        case definition(JSONValue)
-        /// A key of etcd's clients.
-        case key(value: String)
+        /// The fields of `POST /api/v1/instances` except the lease, and what that request cannot express.
+        case instance([(String, JSONValue)], details: InstanceDetails?)
+        /// A service definition, byte for byte.
+        case definition(service: String, text: [UInt8])
+        case key(Key)
+        /// A directory of the etcd v2 API.
+        case directory([UInt8])
+        case consulNode(JSONValue)
+        case consulSession(JSONValue)
     }
 
-    let kind: Kind
-    /// `SERVICE/ID`, a service or a key: its name for people.
-    let name: String
-    var lease: Lease
+    var kind: Kind
+    var lease = Lease.never
 
-    /// A text that is no entry.
-    struct Fault: Error {
-        /// Goes on after the place.
-        let why: String
-
-        static func expected(_ what: String) -> Fault { Fault(why: "expected \(what)") }
-    }
-
-    // MARK: From the server
-
-    /// - Parameter record: an instance as the admin API shows it. Nil for one without the members that all have.
-    init?(record: JSONValue) {
-        guard let id = record.member("id")?.stringValue else { return nil }
-        let lease = record.member("ttl")?.int64Value.map { Lease.seconds($0) } ?? .never
-        guard let entry = try? TransferEntry(instance: record, id: id, lease: lease) else { return nil }
-        self = entry
-    }
-
-    init(service: String, definition: JSONValue) {
-        (kind, name, lease) = (.definition(definition), service, .never)
-    }
-
-    init(key: String, value: String, seconds: Int64?) {
-        (kind, name, lease) = (.key(value: value), key, seconds.map { .seconds($0) } ?? .never)
-    }
-
-    // MARK: From a line
-
-    init(line: [UInt8]) throws(Fault) {
-        let json: JSONValue
-        do throws(JSONError) {
-            json = try JSONValue.parse(line)
-        } catch {
-            throw Fault(why: "is no JSON at column \(error.offset + 1): expected \(error.expected)")
-        }
-        if let instance = json.member("instance") {
-            let lease: Lease =
-                if instance.member("lease")?.stringValue == "never" {
-                    .never
-                } else {
-                    instance.member("ttl")?.int64Value.map { .seconds($0) } ?? .usual
-                }
-            self = try TransferEntry(
-                instance: instance, id: instance.member("instance_id")?.stringValue, lease: lease)
-        } else if let service = json.member("definition") {
-            guard let service = service.stringValue, !service.isEmpty else {
-                throw .expected("the name of a service in \"definition\"")
-            }
-            guard case .object? = json.member("value") else { throw .expected("an object in \"value\"") }
-            self.init(service: service, definition: json.member("value") ?? .null)
-        } else if let key = json.member("key") {
-            guard let key = key.stringValue, key.hasPrefix("/") else {
-                throw .expected("a key like \"/a/b\" in \"key\"")
-            }
-            guard let value = json.member("value")?.stringValue else { throw .expected("a text in \"value\"") }
-            let lease = json.member("ttl")
-            guard lease == nil || lease?.int64Value.map({ $0 > 0 }) == true else {
-                throw .expected("whole seconds in \"ttl\"")
-            }
-            self.init(key: key, value: value, seconds: lease?.int64Value)
-        } else {
-            throw .expected("an object with \"instance\", \"definition\" or \"key\"")
+    /// What the entry is called in messages.
+    var name: String {
+        let names = identity.names.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "/")
+        return switch kind {
+        case .instance, .definition, .key, .directory: names
+        case .consulNode: "Consul node \(names)"
+        case .consulSession: "Consul session \(names)"
         }
     }
 
-    private init(instance: JSONValue, id: String?, lease: Lease) throws(Fault) {
-        guard let service = instance.member("service_name")?.stringValue, !service.isEmpty else {
-            throw .expected("the name of a service in \"instance\".\"service_name\"")
+    /// The field that marks lines of this kind, and the names that distinguish entries of the kind.
+    var identity: (kind: String, names: [[UInt8]]) {
+        func bytes(_ value: JSONValue?) -> [UInt8] { Array((value?.stringValue ?? "").utf8) }
+        return switch kind {
+        case .instance(let fields, _): ("instance", fields.prefix(2).map { bytes($0.1) })
+        case .definition(let service, _): ("definition", [Array(service.utf8)])
+        case .key(let key): ("key", [key.key])
+        case .directory(let path): ("directory", [path])
+        case .consulNode(let node): ("consul_node", [bytes(node.member("Node"))])
+        case .consulSession(let session): ("consul_session", [bytes(session.member("ID"))])
         }
-        guard let type = instance.member("endpoint")?.member("type")?.stringValue,
-            let value = instance.member("endpoint")?.member("value")?.stringValue
-        else { throw .expected("texts in \"instance\".\"endpoint\".\"type\" and \"value\"") }
-        // As the server makes it.
-        let id = id ?? SHA256.hex(Array("\(service)/\(type)/\(value)".utf8), digits: 16)
-        let endpoint = JSONValue.object([("type", .string(type)), ("value", .string(value))])
-        var members = [("service_name", .string(service)), ("instance_id", .string(id)), ("endpoint", endpoint)]
-        members.append(("status", .string(instance.member("status")?.stringValue?.uppercased() ?? "UP")))
-        for (name, usual) in Self.further {
-            // What has a wrong type is for the server to refuse.
-            if let value = instance.member(name), value != usual { members.append((name, value)) }
-        }
-        (kind, name, self.lease) = (.instance(members), "\(service)/\(id)", lease)
     }
 
-    /// Members that need not be there, and what they are then.
-    private static let further: [(String, JSONValue)] = [
-        ("tags", .array([])), ("metadata", .null), ("priority", .number("0")), ("weight", .number("0")),
-        ("text", .string("")), ("ttl_answer", .number("0")),
-    ]
+    /// Replaces the lease, which detaches a key from its etcd v3 lease.
+    mutating func replaceLease(with lease: Lease) {
+        self.lease = lease
+        guard case .key(var key) = kind else { return }
+        key.leaseID = nil
+        kind = .key(key)
+    }
 
-    // MARK: To a line
+    // MARK: Writing
 
-    /// Without its end.
-    var line: [UInt8] {
+    /// The entry as a line, without the newline.
+    var line: [UInt8] { JSONValue.object(fields).serialized() }
+
+    private var fields: [(String, JSONValue)] {
         switch kind {
-        case .instance: JSONValue.object([("instance", body ?? .null)]).serialized()
-        case .definition(let text): JSONValue.object([("definition", .string(name)), ("value", text)]).serialized()
-        case .key(let value):
-            JSONValue.object([("key", .string(name)), ("value", .string(value))] + leaseMembers).serialized()
+        case .instance(_, let details):
+            return [("instance", body ?? .null)] + (details.map { [("details", $0.json)] } ?? [])
+        case .definition(let service, let text):
+            let value = Self.parseDefinition(text) ?? .null
+            let exact = value.serialized() == text ? [] : [JSONValue.field("text", bytes: text)]
+            return [("definition", .string(service)), ("value", value)] + exact
+        case .key(let key):
+            var fields = [JSONValue.field("key", bytes: key.key), JSONValue.field("value", bytes: key.value)]
+            fields += leaseFields
+            // A string, because many JSON tools round 64-bit numbers.
+            if let id = key.leaseID { fields.append(("lease_id", .string("\(id)"))) }
+            if let consul = key.consul { fields.append(("consul", consul)) }
+            return fields
+        case .directory(let path): return [JSONValue.field("directory", bytes: path)] + leaseFields
+        case .consulNode(let value), .consulSession(let value): return [(identity.kind, value)]
         }
     }
 
-    /// What the admin API takes for an instance; nil for others.
+    /// The body of `POST /api/v1/instances`; nil for other kinds.
     var body: JSONValue? {
-        guard case .instance(let members) = kind else { return nil }
-        return .object(members + (lease == .never ? [("lease", .string("never"))] : leaseMembers))
+        guard case .instance(let fields, _) = kind else { return nil }
+        return .object(fields + (lease == .never ? [("lease", .string("never"))] : leaseFields))
     }
 
-    private var leaseMembers: [(String, JSONValue)] {
+    private var leaseFields: [(String, JSONValue)] {
         guard case .seconds(let seconds) = lease else { return [] }
         return [("ttl", .number("\(seconds)"))]
     }
 
+    static func parseDefinition(_ text: [UInt8]) -> JSONValue? {
+        try? JSONValue.parse(LineReader.withoutByteOrderMark(text))
+    }
+
     // MARK: Comparing
 
-    /// What it is called and what it says, as numbers that differ when these do.
+    /// Hashes of an entry's identity and of its content.
     struct Trace: Hashable, Sendable {
         let identity: Int
         let content: Int
     }
 
-    /// How long a lease is says nothing, for a server may have made it longer or shorter.
+    /// The length and the ID of a lease are not content, because a server may assign others.
     var trace: Trace {
+        var plain = self
+        plain.replaceLease(with: lease.isEnding ? .usual : .never)
         var content = Hasher()
         content.combine(lease.isEnding)
-        switch kind {
-        case .instance(let members):
-            content.combine(JSONValue.object(members).serialized())
-            let names = members.prefix(2).map { $0.1.stringValue ?? "" }
-            return Trace(identity: Self.number(["instance"] + names), content: content.finalize())
-        case .definition(let text):
-            content.combine(text.serialized())
-            return Trace(identity: Self.number(["definition", name]), content: content.finalize())
-        case .key(let value):
-            content.combine(value)
-            return Trace(identity: Self.number(["key", name]), content: content.finalize())
-        }
+        content.combine(plain.line)
+        return Trace(identity: Self.hash(identity.kind, identity.names), content: content.finalize())
     }
 
-    /// Of an instance, before more is known of it.
-    static func identity(service: String, id: String) -> Int { number(["instance", service, id]) }
+    /// `Trace.identity` of an instance.
+    static func identity(service: String, id: String) -> Int {
+        hash("instance", [Array(service.utf8), Array(id.utf8)])
+    }
 
-    private static func number(_ names: [String]) -> Int {
+    private static func hash(_ kind: String, _ names: [[UInt8]]) -> Int {
         var hasher = Hasher()
+        hasher.combine(kind)
         hasher.combine(names)
         return hasher.finalize()
     }

@@ -1,0 +1,72 @@
+import Basics
+import HTTPAdmin
+import HTTPClient
+import JSON
+import NIOHTTP1
+
+/// Sends one entry of an export file to a server.
+struct EntryUpload: Sendable {
+    let server: KeptServer
+    /// False for a server that predates `TransferAPI`.
+    let hasTransferAPI: Bool
+
+    private static let json = "application/json"
+
+    /// Why the server would reject the entry, as far as the client can tell without sending it.
+    func refusal(of entry: TransferEntry, isDry: Bool) -> String? {
+        if !hasTransferAPI, Self.needsTransferAPI(entry) {
+            return "this server cannot store all of the entry; upgrade the server"
+        }
+        guard isDry else { return nil }
+        switch entry.kind {
+        case .instance where !hasTransferAPI: return BodyCheck.refusal(ofInstance: (entry.body ?? .null).serialized())
+        case .instance(_, let details):
+            return BodyCheck.refusal(ofImported: (entry.body ?? .null).serialized(), isPlain: details == nil)
+        case .definition(let service, let text): return BodyCheck.refusal(ofDefinition: text, of: service)
+        case .key, .directory, .consulNode, .consulSession: return nil
+        }
+    }
+
+    private static func needsTransferAPI(_ entry: TransferEntry) -> Bool {
+        switch entry.kind {
+        case .instance(_, let details): details != nil
+        case .key(let key): key.key.first != UInt8(ascii: "/") || key.consul != nil
+        case .consulNode, .consulSession: true
+        case .definition, .directory: false
+        }
+    }
+
+    func send(_ entry: TransferEntry) async throws(UserError) -> HTTPReply {
+        switch entry.kind {
+        case .definition(let service, let text):
+            let path = "/api/v1/definitions/\(PercentEncoding.part(service))"
+            return try await server.send(.PUT, path, type: Self.json, body: text)
+        case .directory(let path):
+            let reply = try await putV2(path, form: "dir=true", entry.lease)
+            // The directory exists already, for example because its keys were imported.
+            guard reply.status == 403 else { return reply }
+            return try await putV2(path, form: "dir=true&prevExist=true", entry.lease)
+        case .instance where !hasTransferAPI:
+            let body = (entry.body ?? .null).serialized()
+            return try await server.send(.POST, "/api/v1/instances", type: Self.json, body: body)
+        case .key(let key) where !hasTransferAPI:
+            return try await putV2(key.key, form: "value=" + Self.encoded(key.value), entry.lease)
+        case .instance, .key, .consulNode, .consulSession:
+            return try await server.send(.POST, TransferAPI.importPath, type: Self.json, body: entry.line)
+        }
+    }
+
+    private func putV2(_ key: [UInt8], form: String, _ lease: TransferEntry.Lease) async throws(UserError) -> HTTPReply
+    {
+        let parts = key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+        var form = form
+        if case .seconds(let seconds) = lease { form += "&ttl=\(seconds)" }
+        return try await server.send(
+            .PUT, "/v2/keys" + parts.map { Self.encoded(Array($0)) }.joined(separator: "/"),
+            type: "application/x-www-form-urlencoded", body: Array(form.utf8))
+    }
+
+    private static func encoded(_ bytes: [UInt8]) -> String {
+        String(decoding: PercentText.encode(bytes, where: PercentText.isUnreserved), as: UTF8.self)
+    }
+}

@@ -1,0 +1,149 @@
+import Consul
+import EtcdAPI
+import HTTPAdmin
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// Turns everything that the server holds for one namespace into entries of an export, in the order in which `import`
+/// needs them: definitions, Consul nodes and sessions, instances, keys, directories.
+struct NamespaceExport {
+    let registry: Registry
+    /// The keys of an etcd cluster outside the SkyDNS prefix; nil for other stores.
+    let outside: Registry?
+    let consul: ConsulDoor
+    let namespace: Namespace
+    /// Whether to include the instances that sources discovered.
+    let includesSources: Bool
+    let clock: RegistryClock
+
+    /// How long to wait for an external store to report the length of a lease.
+    private static let leaseTimeout: Duration = .seconds(45)
+
+    func run(_ take: (TransferEntry) async throws -> Void) async throws {
+        // All lists are read first, so that a slow client still gets one moment's entries.
+        let definitions = Self.entries(registry, namespace.with(.definitions))
+        let ofConsul = Self.entries(registry, namespace.with(.consul))
+        let registrations = Self.entries(registry, namespace)
+        let outsideKeys = outside.map { Self.entries($0, namespace) } ?? []
+        let directories = Keyspace.explicitDirectories(in: outside ?? registry, of: namespace)
+
+        for entry in definitions {
+            let text = registry.value(of: entry)
+            // A client of the external store may have written anything there.
+            guard case .object? = TransferEntry.parseDefinition(text) else { continue }
+            try await take(TransferEntry(kind: .definition(service: KeyLayout.decode(entry.key), text: text)))
+        }
+        for node in ofConsul.compactMap(consul.exportedNode) { try await take(TransferEntry(kind: .consulNode(node))) }
+        for session in ofConsul.compactMap(consul.exportedSession) {
+            try await take(TransferEntry(kind: .consulSession(session)))
+        }
+        for entry in registrations where entry.storedValue == nil && (includesSources || !entry.isFromCatalog) {
+            if let instance = try await instance(entry) { try await take(instance) }
+        }
+        if let outside {
+            try await keys(outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outside, take)
+        }
+        try await keys(registrations.filter { $0.storedValue != nil && !isAlias($0) }, in: registry, take)
+        try await keys(ofConsul.filter { ConsulDoor.isKV($0.key) }, in: registry, take)
+        for (path, expiry) in directories {
+            let seconds = expiry.map { Self.seconds($0 &- clock.unixMilliseconds()) }
+            try await take(TransferEntry(kind: .directory(path), lease: .init(seconds: seconds)))
+        }
+    }
+
+    private static func entries(_ registry: Registry, _ namespace: Namespace) -> [Entry] {
+        registry.range(namespace: namespace, lower: [], upper: nil).entries
+    }
+
+    /// Whether the etcd store derived the key from an instance, for CoreDNS.
+    private func isAlias(_ entry: Entry) -> Bool {
+        registry.isMirror && entry.content == .opaque && SkyDNSMessage.aliasedKey(registry.value(of: entry)) != nil
+    }
+
+    // MARK: Keys
+
+    private func keys(
+        _ entries: [Entry], in registry: Registry, _ take: (TransferEntry) async throws -> Void
+    ) async throws {
+        let granted = Set(registry.leases(in: namespace))
+        for entry in entries {
+            let lease = try await Self.lease(of: entry, in: registry)
+            guard lease != nil || !Self.hasExpired(entry, in: registry) else { continue }
+            var key = TransferEntry.Key(key: entry.key, value: registry.value(of: entry))
+            if let id = lease?.id, granted.contains(id) { key.leaseID = id.rawValue }
+            key.consul = consul.exportedAttributes(ofKV: entry.key, in: namespace)
+            let seconds = lease.map { Self.seconds($0.lengthMilliseconds) }
+            try await take(TransferEntry(kind: .key(key), lease: .init(seconds: seconds)))
+        }
+    }
+
+    // MARK: Instances
+
+    /// Nil if the instance has expired since it was listed.
+    private func instance(_ entry: Entry) async throws -> TransferEntry? {
+        guard let registration = entry.registration, let instance = registration.instance else { return nil }
+        var details = InstanceDetails()
+        // An imported instance does not belong to the source that discovered it.
+        var seconds = entry.leaseSecondsElsewhere
+        if !entry.isFromCatalog {
+            let lease = try await Self.lease(of: entry, in: registry)
+            guard lease != nil || !Self.hasExpired(entry, in: registry) else { return nil }
+            seconds = lease.map { Self.seconds($0.lengthMilliseconds) }
+            if let lease, lease.isSuspended != instance.suspendsLease { details.isSuspended = lease.isSuspended }
+            details.origin = instance.origin
+            details.extra = instance.origin == ConsulDoor.origin ? consul.exportedExtra(of: entry) : instance.extra
+        }
+        let metadata = instance.metadata.flatMap(InstanceDetails.embeddable)
+        if metadata == nil || metadata == .null { details.metadata = instance.metadata }
+        let dns = Registration(
+            host: registration.host, port: registration.port, mail: registration.mail,
+            targetStrip: registration.targetStrip, group: registration.group)
+        var implied = Registration(host: .none)
+        if case .understood(let host, let port) = EndpointAddress(instance.endpoint) {
+            (implied.host, implied.port) = (host, port)
+        }
+        if dns != implied { details.dns = dns }
+
+        let fields = JSONValue.object([
+            ("service_name", .string(instance.service)),
+            ("endpoint", .object([("type", .string(instance.endpointType)), ("value", .string(instance.endpoint))])),
+            ("status", .string(instance.status)), ("tags", .array(instance.tags.map(JSONValue.string))),
+            ("metadata", metadata ?? .null), ("priority", .integer(registration.priority)),
+            ("weight", .integer(registration.weight)), ("text", .string(registration.text)),
+            ("ttl_answer", .integer(Int(registration.ttl))),
+        ])
+        let isPlain = details == InstanceDetails() && ImportedInstance.isPlain(instance)
+        return try TransferEntry(
+            instance: fields, id: instance.id, details: isPlain ? nil : details, lease: .init(seconds: seconds))
+    }
+
+    // MARK: Leases
+
+    /// Nil if the entry has no lease or has expired. An etcd store learns the lengths of leases one by one after it
+    /// connects, and this waits for it.
+    private static func lease(of entry: Entry, in registry: Registry) async throws -> LeaseInfo? {
+        guard entry.lease != nil else { return nil }
+        let deadline = ContinuousClock.now + leaseTimeout
+        // The entry may have been written again, with another lease.
+        while let current = registry.entry(namespace: entry.namespace, key: entry.key) {
+            guard let id = current.lease else { return nil }
+            if let lease = registry.lease(id) { return lease }
+            guard ContinuousClock.now < deadline else { throw BrokenOff() }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+        return nil
+    }
+
+    private static func hasExpired(_ entry: Entry, in registry: Registry) -> Bool {
+        entry.lease != nil && registry.entry(namespace: entry.namespace, key: entry.key) == nil
+    }
+
+    /// Rounded up, and at least 1.
+    private static func seconds(_ milliseconds: Int64) -> Int64 { (max(1, milliseconds) - 1) / 1_000 + 1 }
+}
+
+extension InstanceAttributes {
+    /// Whether the HTTP API suspends the lease of an instance with this status.
+    var suspendsLease: Bool { status == "OUT_OF_SERVICE" }
+}

@@ -1,0 +1,162 @@
+import Consul
+import EtcdAPI
+import HTTPAdmin
+import HTTPServer
+import JSON
+import RegistryStore
+
+/// The server's side of `regdns export` and `regdns import`. The other APIs each show only a part of an entry; these
+/// two routes read and write all of it.
+struct TransferAPI: Sendable {
+    static let exportPath = "/api/v1/export"
+    static let importPath = "/api/v1/import"
+    /// Room for the largest value of the store, even if JSON has to escape every byte.
+    static let importBodyLimit = 10 << 20
+    /// The last line of a complete export.
+    static let endLine = Array(#"{"end":true}"#.utf8)
+    private static let chunkSize = 64 << 10
+    private static let failure = APIError(.badRequest, "Failed to import the entry", detail: "")
+
+    let registry: Registry
+    let writer: any RegistryWriter
+    /// The keys of an etcd cluster outside the SkyDNS prefix; nil for other stores.
+    let wide: WideKeyspace?
+    let consul: ConsulDoor
+    let leases: LeasePolicy
+    let clock: RegistryClock
+
+    func addRoutes(to routes: inout RouteTable<Operation>) {
+        func add(
+            _ method: RequestMethod, _ path: String, _ name: String,
+            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
+        ) {
+            routes.add(method, path, Operation(name, access: .tenant, handle: handle))
+        }
+        add(.get, Self.exportPath, "Export") { invocation throws(APIError) in try await export(invocation) }
+        add(.post, Self.importPath, "Import") { invocation throws(APIError) in
+            try await write(invocation)
+            return HTTPAnswer(status: .ok)
+        }
+    }
+
+    // MARK: Export
+
+    private func export(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
+        let query = invocation.call.query ?? ""
+        guard ["", "sources=true", "sources=false"].contains(query) else {
+            throw APIError(.badRequest, "Failed to export", detail: "query: expected sources=true or sources=false")
+        }
+        try writer.checkContent(failing: "Failed to export")
+        let namespace = invocation.namespace
+        let export = NamespaceExport(
+            registry: registry, outside: namespace == .default ? try await wide?.store().registry : nil,
+            consul: consul, namespace: namespace, includesSources: query == "sources=true", clock: clock)
+        return HTTPAnswer(
+            status: .ok, headers: [.contentType: "application/x-ndjson"],
+            body: .stream { send in
+                var chunk: [UInt8] = []
+                try await export.run { entry in
+                    chunk += entry.line + [UInt8(ascii: "\n")]
+                    guard chunk.count >= Self.chunkSize else { return }
+                    try await send(chunk)
+                    chunk = []
+                }
+                try await send(chunk + Self.endLine + [UInt8(ascii: "\n")])
+            })
+    }
+
+    // MARK: Import
+
+    private func write(_ invocation: Invocation) async throws(APIError) {
+        let entry: TransferEntry
+        do throws(TransferEntry.Fault) {
+            entry = try TransferEntry(line: invocation.call.body)
+        } catch {
+            throw Self.failure.with(detail: "body: \(error.why)")
+        }
+        try writer.checkContent(failing: Self.failure.message)
+        let namespace = invocation.namespace
+        switch entry.kind {
+        case .instance(_, let details): try await write(instance: entry, details, invocation)
+        case .key(let key): try await write(key, lease: entry.lease, in: namespace)
+        case .consulNode(let node): try await consul.importNode(node, in: namespace)
+        case .consulSession(let session): try await consul.importSession(session, in: namespace)
+        case .definition: throw Self.failure.with(detail: "definition: use PUT /api/v1/definitions/{service}")
+        case .directory: throw Self.failure.with(detail: "directory: use PUT /v2/keys/{path}?dir=true")
+        }
+    }
+
+    /// The registration that an instance line describes.
+    private static func registration(of entry: TransferEntry, _ details: InstanceDetails?) throws(APIError)
+        -> Registration
+    {
+        let plain = try ImportedInstance.registration((entry.body ?? .null).serialized(), isPlain: details == nil)
+        return details?.applied(to: plain) ?? plain
+    }
+
+    private func write(
+        instance entry: TransferEntry, _ details: InstanceDetails?, _ invocation: Invocation
+    ) async throws(APIError) {
+        let registration = try Self.registration(of: entry, details)
+        guard let instance = registration.instance else { throw Self.failure }
+        let isOfConsul = instance.origin == ConsulDoor.origin
+        let length: Int64? =
+            switch entry.lease {
+            case .never: nil
+            // DeregisterCriticalServiceAfter is not subject to --lease-min and --lease-max.
+            case .seconds(let seconds) where isOfConsul && seconds > 0: seconds * 1_000
+            case .seconds(let seconds): leases.milliseconds(askedSeconds: UInt32(clamping: seconds))
+            case .usual: leases.milliseconds(askedSeconds: 0)
+            }
+        let isSuspended = details?.isSuspended ?? instance.suspendsLease
+        let lease: LeaseRequest =
+            length.map { isSuspended ? .suspended(milliseconds: $0) : .own(milliseconds: $0) } ?? .permanent
+        let (call, namespace) = (invocation.call, invocation.namespace)
+        if isOfConsul {
+            let isFromHere = PeerText.isFromHere(call.origin.peer) { call.headers[FieldName($0)] }
+            return try await consul.importService(registration, lease: lease, isFromHere: isFromHere, in: namespace)
+        }
+        let key = registry.layout.primaryKey(service: instance.service, id: instance.id)
+        try await Self.apply(
+            .put(namespace: namespace, key: key, value: .registration(registration), lease: lease), writer)
+    }
+
+    private func write(_ key: TransferEntry.Key, lease: TransferEntry.Lease, in namespace: Namespace)
+        async throws(APIError)
+    {
+        var request = LeaseRequest.permanent
+        if case .seconds(let seconds) = lease {
+            request = .own(milliseconds: seconds * 1_000)
+            if let id = key.leaseID.map({ LeaseID($0) }),
+                await restore(id, milliseconds: seconds * 1_000, in: namespace)
+            {
+                request = .shared(id)
+            }
+        }
+        if ConsulDoor.isKV(key.key) {
+            return try await consul.importKV(
+                key.key, value: key.value, attributes: key.consul, lease: request, in: namespace)
+        }
+        guard key.consul == nil else { throw Self.failure.with(detail: "consul: expected a key below /consul/kv/") }
+        var writer = writer
+        if let wide, namespace == .default, !key.key.starts(with: registry.layout.prefixBytes) {
+            writer = try await wide.store().writer
+        }
+        try await Self.apply(.put(namespace: namespace, key: key.key, value: .bytes(key.value), lease: request), writer)
+    }
+
+    /// Grants an etcd v3 lease under its exported ID, or renews it if an earlier key did so. Returns false if the ID is
+    /// not available; the key then gets a lease of its own.
+    private func restore(_ id: LeaseID, milliseconds: Int64, in namespace: Namespace) async -> Bool {
+        if (try? await writer.grantLease(id: id, milliseconds: milliseconds, in: namespace)) != nil { return true }
+        return (try? await writer.keepAlive(id, in: namespace))?.lengthMilliseconds == milliseconds
+    }
+
+    private static func apply(_ intent: Intent, _ writer: any RegistryWriter) async throws(APIError) {
+        do throws(RegistryError) {
+            try await writer.apply([intent])
+        } catch {
+            throw APIError(error, failing: failure.message)
+        }
+    }
+}

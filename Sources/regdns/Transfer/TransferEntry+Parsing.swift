@@ -1,0 +1,144 @@
+import Basics
+import JSON
+import RegistryStore
+
+extension TransferEntry {
+    /// A line that is not a valid entry.
+    struct Fault: Error {
+        /// Follows the file name and line number in a message.
+        let why: String
+
+        static func expected(_ what: String) -> Fault { Fault(why: "expected \(what)") }
+    }
+
+    init(line: [UInt8]) throws(Fault) {
+        guard String(validating: line, as: UTF8.self) != nil else {
+            throw Fault(why: "is not valid UTF-8; save the file as UTF-8")
+        }
+        let json: JSONValue
+        do throws(JSONError) {
+            json = try JSONValue.parse(line)
+        } catch {
+            throw Fault(why: "is not valid JSON at column \(error.offset + 1): expected \(error.expected)")
+        }
+        try self.init(json)
+    }
+
+    init(_ json: JSONValue) throws(Fault) {
+        if let instance = json.member("instance") {
+            let details = try json.member("details").map { value throws(Fault) in try InstanceDetails(value) }
+            let id = instance.member("instance_id")
+            guard id == nil || id?.stringValue != nil else { throw .expected("a string in \"instance_id\"") }
+            let ttl = instance.member("ttl")
+            guard ttl == nil || ttl?.uint32Value != nil else { throw .expected("whole seconds in \"ttl\"") }
+            var lease = ttl?.int64Value.map { Lease.seconds($0) } ?? .usual
+            if instance.member("lease")?.stringValue == "never" { lease = .never }
+            try self.init(instance: instance, id: id?.stringValue, details: details, lease: lease)
+        } else if json.member("definition") != nil {
+            self.init(kind: try Self.definition(json))
+        } else if let key = try json.bytes("key") {
+            self.init(kind: .key(try Self.key(key, json)), lease: try Self.lease(json))
+        } else if let path = try json.bytes("directory") {
+            guard path.first == UInt8(ascii: "/") else { throw .expected("a path like \"/a/b\" in \"directory\"") }
+            self.init(kind: .directory(path), lease: try Self.lease(json))
+        } else if let node = json.member("consul_node") {
+            self.init(kind: .consulNode(node))
+        } else if let session = json.member("consul_session") {
+            self.init(kind: .consulSession(session))
+        } else {
+            throw .expected(
+                "an object with \"instance\", \"definition\", \"key\", \"directory\", \"consul_node\" or "
+                    + "\"consul_session\"")
+        }
+    }
+
+    private static func definition(_ json: JSONValue) throws(Fault) -> Kind {
+        guard let service = json.member("definition")?.stringValue, !service.isEmpty else {
+            throw .expected("the name of a service in \"definition\"")
+        }
+        guard let value = json.member("value"), case .object = value else { throw .expected("an object in \"value\"") }
+        // "text" only preserves the formatting, so an edited "value" overrides it.
+        let text = try json.bytes("text").flatMap { parseDefinition($0) == value ? $0 : nil }
+        return .definition(service: service, text: text ?? value.serialized())
+    }
+
+    private static func key(_ key: [UInt8], _ json: JSONValue) throws(Fault) -> Key {
+        guard !key.isEmpty else { throw .expected("a non-empty string in \"key\"") }
+        guard let value = try json.bytes("value") else { throw .expected("a string in \"value\" or \"value_base64\"") }
+        var key = Key(key: key, value: value)
+        if let text = json.member("lease_id") {
+            guard let id = text.stringValue.flatMap({ Int64($0) }), id != 0, json.member("ttl") != nil else {
+                throw .expected("a decimal number as a string in \"lease_id\", together with \"ttl\"")
+            }
+            key.leaseID = id
+        }
+        if let consul = json.member("consul") {
+            guard case .object = consul, case .number(let flags) = consul.member("Flags") ?? .number("0"),
+                UInt64(flags) != nil
+            else { throw .expected("an object with a whole number for \"Flags\" in \"consul\"") }
+            key.consul = consul
+        }
+        return key
+    }
+
+    private static func lease(_ json: JSONValue) throws(Fault) -> Lease {
+        guard let ttl = json.member("ttl") else { return .never }
+        guard let seconds = ttl.int64Value, (1...Int64.max / 1_000).contains(seconds) else {
+            throw .expected("whole seconds in \"ttl\"")
+        }
+        return .seconds(seconds)
+    }
+
+    /// - Parameter instance: the instance as the HTTP API accepts or lists it.
+    init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(Fault) {
+        guard let service = instance.member("service_name")?.stringValue, !service.isEmpty else {
+            throw .expected("the name of a service in \"instance\".\"service_name\"")
+        }
+        guard let type = instance.member("endpoint")?.member("type")?.stringValue,
+            let value = instance.member("endpoint")?.member("value")?.stringValue
+        else { throw .expected("strings in \"instance\".\"endpoint\".\"type\" and \"value\"") }
+        guard let status = (instance.member("status") ?? .string("UP")).stringValue else {
+            throw .expected("a string in \"instance\".\"status\"")
+        }
+        // The ID that the server would generate.
+        let id = id ?? SHA256.hex(Array("\(service)/\(type)/\(value)".utf8), digits: 16)
+        let endpoint = JSONValue.object([("type", .string(type)), ("value", .string(value))])
+        var fields = [("service_name", .string(service)), ("instance_id", .string(id)), ("endpoint", endpoint)]
+        // Only the HTTP API normalizes the status.
+        fields.append(("status", .string(details == nil ? status.uppercased() : status)))
+        for (name, usual) in Self.optionalFields {
+            // The server rejects a value of the wrong type.
+            if let value = instance.member(name), value != usual { fields.append((name, value)) }
+        }
+        self.init(kind: .instance(fields, details: details), lease: lease)
+    }
+
+    /// The optional fields of an instance, with their defaults.
+    private static let optionalFields: [(String, JSONValue)] = [
+        ("tags", .array([])), ("metadata", .null), ("priority", .number("0")), ("weight", .number("0")),
+        ("text", .string("")), ("ttl_answer", .number("0")),
+    ]
+}
+
+/// Arbitrary bytes in a line: a string in `NAME` if they are UTF-8, and otherwise Base64 in `NAME_base64`.
+extension JSONValue {
+    static func field(_ name: String, bytes: [UInt8]) -> (String, JSONValue) {
+        if let text = String(validating: bytes, as: UTF8.self) { return (name, .string(text)) }
+        return (name + "_base64", .string(Base64Text.encode(bytes)))
+    }
+
+    /// Nil if the object has neither field.
+    func bytes(_ name: String) throws(TransferEntry.Fault) -> [UInt8]? {
+        switch (member(name), member(name + "_base64")) {
+        case (nil, nil): return nil
+        case (.string(let text)?, nil): return Array(text.utf8)
+        case (_?, nil): throw .expected("a string in \"\(name)\"")
+        case (nil, let encoded?):
+            guard let bytes = encoded.stringValue.flatMap({ Base64Text.decode($0.utf8) }) else {
+                throw .expected("Base64 in \"\(name)_base64\"")
+            }
+            return bytes
+        case (_?, _?): throw .expected("either \"\(name)\" or \"\(name)_base64\", not both")
+        }
+    }
+}
