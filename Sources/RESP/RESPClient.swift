@@ -1,5 +1,4 @@
 import Basics
-import NIOCore
 import Synchronization
 
 /// Keeps one connection to the server that takes writes: finds it, connects, and begins anew after each loss.
@@ -14,8 +13,16 @@ package final class RESPClient: Sendable {
     package let configuration: RESPConfiguration
     private let state = Mutex(State())
     private let serial = Atomic<UInt64>(0)
+    /// Nil without Sentinel.
+    private let sentinels: SentinelMonitor?
 
-    package init(_ configuration: RESPConfiguration) { self.configuration = configuration }
+    package init(_ configuration: RESPConfiguration) {
+        self.configuration = configuration
+        switch configuration.place {
+        case .servers: sentinels = nil
+        case .sentinels(let servers, let master): sentinels = SentinelMonitor(servers, master: master, configuration)
+        }
+    }
 
     /// The connection there is.
     package func connection() throws(RESPError) -> RESPConnection {
@@ -33,23 +40,36 @@ package final class RESPClient: Sendable {
         try await open(connection.server)
     }
 
-    /// Connects again and again until the task is cancelled.
+    /// Connects, and reconnects after every loss, until the task is cancelled.
     ///
     /// - Parameters:
-    ///   - lost: told of each loss: why, and the milliseconds until the next attempt.
-    ///   - use: what the connection is for; when it returns or throws the connection is given up.
+    ///   - lost: called after each loss with the reason and the milliseconds until the next attempt.
+    ///   - use: uses the connection, which is closed when it returns or throws. The client closes the connection
+    ///     earlier if the server stops responding or is no longer the master; see `RESPConnection.checkOpen`.
     package func run(
+        lost: @Sendable (_ reason: String, _ pause: Int64) -> Void,
+        use: @Sendable (RESPConnection) async throws(RESPError) -> Void
+    ) async {
+        await withDiscardingTaskGroup { group in
+            if let sentinels { group.addTask { await sentinels.run() } }
+            await stayConnected(lost: lost, use: use)
+        }
+    }
+
+    private func stayConnected(
         lost: @Sendable (_ reason: String, _ pause: Int64) -> Void,
         use: @Sendable (RESPConnection) async throws(RESPError) -> Void
     ) async {
         var random = SystemRandomNumberGenerator()
         var pauses = configuration.pauses
-        var turn = Int.random(in: 0..<1_024, using: &random)
+        var attempt = Int.random(in: 0..<1_024, using: &random)
         while !Task.isCancelled {
             var began: ContinuousClock.Instant?
+            var candidates: [RESPConfiguration.Server] = []
             let reason: String
             do throws(RESPError) {
-                let connection = try await open(try await locate(turn))
+                candidates = try await locate()
+                let connection = try await open(candidates[attempt % candidates.count])
                 began = .now
                 reason = await spend(connection, use)
             } catch {
@@ -57,37 +77,70 @@ package final class RESPClient: Sendable {
                 state.withLock { $0.problem = reason }
             }
             guard !Task.isCancelled else { return }
-            turn &+= 1
+            attempt &+= 1
             let use = began.map { Int64((ContinuousClock.now - $0) / .milliseconds(1)) } ?? 0
             let pause = pauses.next(afterUse: use, random: &random)
             lost(reason, pause)
-            // Cut short when the task is cancelled, which the loop sees.
-            try? await Task.sleep(for: .milliseconds(pause))
+            await backOff(milliseconds: pause, after: Set(candidates))
         }
     }
 
-    /// Has a connection used to its end; tells why that came.
+    /// Waits before the next attempt. Returns early when Sentinel names a master that has not just been tried.
+    private func backOff(milliseconds: Int64, after tried: Set<RESPConfiguration.Server>) async {
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { try? await Task.sleep(for: .milliseconds(milliseconds)) }
+            if let sentinels {
+                // If a new master is already known, its report must survive the loss of the old one.
+                if tried.isSuperset(of: sentinels.reports.masters) { sentinels.masterFailed() }
+                group.addTask { await sentinels.wait { !tried.isSuperset(of: $0.masters) } }
+            }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
+    /// Runs `use` while watching the connection, then closes it. Returns why it was closed.
     private func spend(
         _ connection: RESPConnection, _ use: @Sendable (RESPConnection) async throws(RESPError) -> Void
     ) async -> String {
         state.withLock { $0.connection = connection }
-        // What waits for answers when the task is cancelled need not wait for them.
-        let reason = await withTaskCancellationHandler {
-            do throws(RESPError) {
-                try await use(connection)
-                return "\(connection.server): not needed any more"
-            } catch {
-                return "\(connection.server): \(error)"
+        return await withTaskGroup(of: Void.self) { group in
+            group.addTask { await self.watchRole(of: connection) }
+            group.addTask { await self.watchSentinels(for: connection) }
+            // Pending commands fail immediately when the task is cancelled.
+            let reason = await withTaskCancellationHandler {
+                do throws(RESPError) {
+                    try await use(connection)
+                    return "\(connection.server): not needed any more"
+                } catch {
+                    return "\(connection.server): \(error)"
+                }
+            } onCancel: {
+                connection.cut("stopping")
             }
-        } onCancel: {
-            connection.cut("stopping")
+            state.withLock { state in
+                state.connection = nil
+                state.problem = reason
+            }
+            group.cancelAll()
+            await connection.close(reason)
+            return reason
         }
-        state.withLock { state in
-            state.connection = nil
-            state.problem = reason
-        }
-        await connection.close(reason)
-        return reason
+    }
+
+    /// Closes an idle connection whose server has become a replica or has stopped responding.
+    private func watchRole(of connection: RESPConnection) async {
+        while (try? await Task.sleep(for: configuration.pollInterval)) != nil { await connection.closeUnlessMaster() }
+    }
+
+    /// Closes the connection as soon as Sentinel names another master. The old master keeps acknowledging writes until
+    /// it is reconfigured, and then discards them.
+    private func watchSentinels(for connection: RESPConnection) async {
+        guard let sentinels else { return }
+        await sentinels.wait { !$0.masters.contains(connection.server) }
+        guard !Task.isCancelled else { return }
+        let master = sentinels.reports.masters.first?.description ?? "another server"
+        connection.cut("Sentinel names \(master) as the new master")
     }
 
     private func open(_ server: RESPConfiguration.Server) async throws(RESPError) -> RESPConnection {
@@ -97,59 +150,19 @@ package final class RESPClient: Sendable {
 
     private func nextSerial() -> UInt64 { serial.wrappingAdd(1, ordering: .relaxed).newValue }
 
-    // MARK: Sentinel
-
-    private func locate(_ turn: Int) async throws(RESPError) -> RESPConfiguration.Server {
-        switch configuration.place {
-        case .servers(let servers):
-            guard !servers.isEmpty else { throw .unavailable("no server is named") }
-            return servers[turn % servers.count]
-        case .sentinels(let sentinels, let master):
-            var problem = RESPError.unavailable("no Sentinel is named")
-            for place in sentinels.indices {
-                let sentinel = sentinels[(turn + place) % sentinels.count]
-                do throws(RESPError) {
-                    return try await ask(sentinel, for: master)
-                } catch {
-                    problem = error
-                }
+    /// The servers that may be the master; never empty.
+    private func locate() async throws(RESPError) -> [RESPConfiguration.Server] {
+        guard let sentinels else {
+            guard case .servers(let servers) = configuration.place, !servers.isEmpty else {
+                throw .unavailable("no server is named")
             }
-            throw problem
+            return servers
         }
-    }
-
-    private func ask(
-        _ sentinel: RESPConfiguration.Server, for master: String
-    ) async throws(RESPError) -> RESPConfiguration.Server {
-        state.withLock { $0.server = sentinel.description }
-        let connection = try await RESPConnection.open(sentinel, configuration, isSentinel: true) { self.nextSerial() }
-        let answer: RESPValue
-        do throws(RESPError) {
-            answer = try await connection.place(of: master, configuration.credentials)
-        } catch {
-            await connection.close()
-            throw .unavailable("Sentinel \(sentinel): \(error)")
-        }
-        await connection.close()
-        guard let parts = answer.elements, parts.count == 2, let host = parts[0].string, let port = parts[1].number,
-            (1...65_535).contains(port)
-        else { throw .unavailable("Sentinel \(sentinel) knows no master called \(master)") }
-        return RESPConfiguration.Server(host: host, port: Int(port))
-    }
-}
-
-extension RESPConnection {
-    /// Asks a Sentinel, which need not ask who calls where its servers do.
-    fileprivate func place(
-        of master: String, _ credentials: RESPConfiguration.Credentials?
-    ) async throws(RESPError) -> RESPValue {
-        let question = RESPCommand("SENTINEL get-master-addr-by-name", [Array(master.utf8)])
-        do throws(RESPError) {
-            return try await call(question)
-        } catch {
-            guard case .refused(let refusal) = error, refusal.code == "NOAUTH", let credentials else { throw error }
-            try await authenticate(credentials)
-            return try await call(question)
-        }
+        await sentinels.wait { $0.isConclusive }
+        let reports = sentinels.reports
+        guard reports.masters.isEmpty else { return reports.masters }
+        guard let failure = reports.firstFailure else { throw .unavailable("no Sentinel is named") }
+        state.withLock { $0.server = failure.sentinel.description }
+        throw .unavailable(failure.reason)
     }
 }

@@ -18,7 +18,7 @@ package struct RESPConfiguration: Sendable {
     package enum Place: Hashable, Sendable {
         /// Tried one after the other.
         case servers([Server])
-        /// Sentinels, which know where the master of this name is; asked again after each loss.
+        /// Sentinels that monitor the master of this name.
         case sentinels([Server], master: String)
     }
 
@@ -35,6 +35,8 @@ package struct RESPConfiguration: Sendable {
 
     package var place: Place
     package var credentials: Credentials?
+    /// For the Sentinels. If nil, a Sentinel that requires a password gets `credentials`.
+    package var sentinelCredentials: Credentials?
     /// The number of the database.
     package var database = 0
     /// Puts TLS in front of a connection to the host; called on the connection's event loop. Nil: no TLS.
@@ -42,6 +44,8 @@ package struct RESPConfiguration: Sendable {
     package var connectTimeout: Duration = .seconds(3)
     /// For how long a server may be silent while it owes an answer; then the connection is given up.
     package var silenceMax: Duration = .seconds(3)
+    /// How often the server is asked for its role, and each Sentinel for the master's address.
+    package var pollInterval: Duration = .seconds(1)
     /// Commands whose answers are due on one connection, and their octets; more are refused.
     package var commandsMax = 65_536
     package var octetsMax = 64 << 20

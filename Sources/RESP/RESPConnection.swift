@@ -62,15 +62,27 @@ package final class RESPConnection: Sendable {
         // Before Redis 6, or where HELLO is forbidden: RESP2.
         case .refusal?: if let credentials { try await authenticate(credentials) }
         case let greeting?:
-            if let role = greeting.member("role")?.string, role != "master" {
-                throw .unavailable("it is a \(role), and only a master takes writes")
-            }
+            if let problem = Self.roleProblem(in: greeting) { throw .unavailable(problem) }
             if greeting.member("mode")?.string == "cluster" {
                 throw .unavailable("it is a node of a Redis Cluster, and only a single master holds all keys")
             }
         case nil: break
         }
         if configuration.database != 0 { _ = try await call(RESPCommand("SELECT \(configuration.database)")) }
+    }
+
+    /// Why the server that sent this reply to `HELLO` does not accept writes; nil if it does, or does not say.
+    private static func roleProblem(in greeting: RESPValue) -> String? {
+        guard let role = greeting.member("role")?.string, role != "master" else { return nil }
+        return "it is a \(role), and only a master takes writes"
+    }
+
+    /// Asks for the server's role, and closes the connection if it is a replica or does not respond. `HELLO` is used
+    /// because, unlike `ROLE` and `PING`, it needs no further permission.
+    func closeUnlessMaster() async {
+        // A missing reply closes the connection by itself. A refusal shows that the server is alive.
+        guard let greeting = try? await call(RESPCommand("HELLO 3")) else { return }
+        if let problem = Self.roleProblem(in: greeting) { cut(problem) }
     }
 
     func authenticate(_ credentials: RESPConfiguration.Credentials) async throws(RESPError) {
@@ -115,6 +127,9 @@ package final class RESPConnection: Sendable {
     // MARK: The end
 
     package var isOpen: Bool { channel.isActive }
+
+    /// Throws the reason if the connection has been closed. Sends nothing.
+    package func checkOpen() async throws(RESPError) { if !isOpen { _ = try await send([]) } }
 
     /// Ends it; what waits for answers gets `lost` with the reason.
     package func close(_ reason: String = "the connection was closed") async {

@@ -1,4 +1,6 @@
+import Foundation
 import RESP
+import RedisStore
 import Testing
 
 @testable import regdns
@@ -47,9 +49,22 @@ struct RedisServersTests {
             ("redis://h", ["store-user": ["u"]], "no password for it"),
             ("redis://h", ["store-ca": ["/ca.pem"]], "nothing would be encrypted"),
             ("redis://u:p@h", ["store-password-file": ["/dev/null"]], "has a password as well"),
+            ("redis://h", ["store-sentinel-password-file": ["/dev/null"]], "does not name a Sentinel"),
+            ("redis+sentinel://a/m", ["store-sentinel-user": ["u"]], "has no password"),
         ] as [(String, [String: [String]], String)])
     func refusals(text: String, flags: [String: [String]], why: String) {
         #expect { try servers(text, flags) } throws: { ($0 as? UserError)?.why.contains(why) == true }
+    }
+
+    @Test("Sentinels can have their own user and password")
+    func sentinelCredentials() throws {
+        let file = FileManager.default.temporaryDirectory.appending(path: "sentinel-\(UUID())")
+        try Data("watch\n".utf8).write(to: file)
+        defer { try? FileManager.default.removeItem(at: file) }
+        let flags = ["store-sentinel-user": ["u"], "store-sentinel-password-file": [file.path()]]
+        let server = try servers("redis+sentinel://:data@a/m", flags).configuration.server
+        #expect(server.sentinelCredentials == .init(user: "u", password: "watch"))
+        #expect(server.credentials == .init(password: "data"))
     }
 
     @Test("Amalgam8's variables name it, and SkyDNS's do not")

@@ -107,7 +107,8 @@ final class RedisFollower: Sendable {
                 nextScan = clock.monotonicMilliseconds() + Int64.random(in: pause / 10 * 9...pause)
             }
             if try await !readNews(over: connection) { nextScan = 0 }
-            guard news.isOpen else { throw .lost("the connection for news has ended") }
+            try await connection.checkOpen()
+            guard news.isOpen else { throw .lost("the connection for keyspace events was closed") }
             // Cut short when the task is cancelled, which the loop sees.
             try? await Task.sleep(for: .milliseconds(configuration.timings.tick))
         }

@@ -8,6 +8,8 @@ import TLS
 struct RedisServers: Sendable {
     let place: RESPConfiguration.Place
     let credentials: RESPConfiguration.Credentials?
+    /// Nil if the Sentinels have no password of their own.
+    let sentinelCredentials: RESPConfiguration.Credentials?
     let database: Int
     /// Nil when nothing is encrypted.
     let tls: StoreTLS?
@@ -46,10 +48,12 @@ struct RedisServers: Sendable {
         }
         database = addresses.compactMap(\.database).first ?? 0
         credentials = try Self.credentials(values, addresses.compactMap(\.credentials).first)
+        sentinelCredentials = try Self.sentinelCredentials(values, usesSentinel: first.isSentinel)
     }
 
     var configuration: RedisStoreConfiguration {
         var server = RESPConfiguration(place: place, credentials: credentials)
+        server.sentinelCredentials = sentinelCredentials
         server.database = database
         if let client = tls?.side { server.secure = { try client.secure($0, host: $1) } }
         return RedisStoreConfiguration(server: server) { endpoint in
@@ -143,5 +147,22 @@ struct RedisServers: Sendable {
                 remedy: "add --store-password-file")
         }
         return .init(user: user, password: password)
+    }
+
+    private static func sentinelCredentials(
+        _ values: SettingValues, usesSentinel: Bool
+    ) throws(UserError) -> RESPConfiguration.Credentials? {
+        guard let given = StoreSettings.sentinel.first(where: { values.entry($0.name) != nil }) else { return nil }
+        guard usesSentinel else {
+            throw UserError(
+                what: values.place(given.name), why: "the store address does not name a Sentinel",
+                remedy: "use --store-address redis+sentinel://HOST:26379/MASTER, or remove this setting")
+        }
+        guard let password = try values.storePassword(StoreSettings.sentinelPasswordFile) else {
+            throw UserError(
+                what: values.place(given.name), why: "the Sentinel user has no password",
+                remedy: "add --store-sentinel-password-file")
+        }
+        return .init(user: values.value(StoreSettings.sentinelUser), password: password)
     }
 }

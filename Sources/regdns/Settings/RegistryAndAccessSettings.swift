@@ -90,11 +90,20 @@ enum StoreSettings: SettingSection {
     static let passwordFile = Setting(
         "store-password-file", "FILE", .path, variables: [.secret("ETCD_PASSWORD"), .secret("A8_STORE_PASSWORD")],
         help: "File with the password for it.")
+    static let sentinelUser = Setting(
+        "store-sentinel-user", "NAME", .text, help: "User name for Redis Sentinel.")
+    static let sentinelPasswordFile = Setting(
+        "store-sentinel-password-file", "FILE", .path, note: "the store's password",
+        help: "File with the password for Redis Sentinel.")
+
+    /// The settings that apply only to Redis Sentinel.
+    static let sentinel = [sentinelUser.spec, sentinelPasswordFile.spec]
 
     /// Those of a store that is elsewhere.
-    static let external = [
-        address.spec, authority.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,
-    ]
+    static let external =
+        [
+            address.spec, authority.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,
+        ] + sentinel
     static let settings = [dataDirectory.spec, sync.spec, store.spec] + external
 }
 

@@ -57,7 +57,9 @@ enum StoreChoice: Sendable {
             let others = Self.external.joined(separator: " or ")
             idle = StoreSettings.external.filter { values.entry($0.name) != nil }
                 .map { ($0.name, "the store is memory; --store \(others) uses it") }
-        case .etcd: idle = EtcdCluster.idle(values)
+        case .etcd:
+            let sentinel = StoreSettings.sentinel.filter { values.entry($0.name) != nil }
+            idle = EtcdCluster.idle(values) + sentinel.map { (name: $0.name, why: "the store is etcd") }
         case .redis: idle = RedisServers.idle(values)
         }
         return idle.map { "\(values.place($0.name)) has no effect: \($0.why)" }
