@@ -84,17 +84,21 @@ spec:
       containers:
       - name: regdns
         image: regdns:latest
+        # The default for the tag latest is Always, which ignores an image that was loaded onto the node.
+        imagePullPolicy: IfNotPresent
         args:
         - serve
         - --catalog-kubernetes=in-cluster
         - --node=$(NAME)
-        - --dns=0.0.0.0:5354
+        # [::] accepts IPv4 and IPv6.
+        - --dns=[::]:5354
         - --forward=off
         # Others can neither read nor change registrations over HTTP.
         - --http=127.0.0.1:8080
         - --etcd=off
-        - --metrics=0.0.0.0:9102
-        - --gossip=$(ADDRESS):7946
+        - --metrics=[::]:9102
+        # The brackets are required for an IPv6 address and allowed around an IPv4 address.
+        - --gossip=[$(ADDRESS)]:7946
         - --join-dns=regdns-gossip.regdns.svc.cluster.local
         - --gossip-key-file=/run/secrets/regdns/gossip.key
         - --lame-duck=5s

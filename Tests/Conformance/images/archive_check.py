@@ -129,14 +129,18 @@ def check_manifest(folder):
     with open(f"{folder}/gossip.key", "w", encoding="utf-8") as file:
         file.write(run(regdns, "keygen", "gossip").stdout)
     with open(f"{ROOT}/deploy/kubernetes/regdns.yaml", encoding="utf-8") as file:
-        flags = [line.strip()[2:] for line in file if line.strip().startswith("- --")]
+        lines = [line.strip() for line in file]
+    flags = [line[2:] for line in lines if line.startswith("- --")]
+    check("the pods use an image that was loaded onto the node", "imagePullPolicy: IfNotPresent" in lines, lines)
     # What only a pod has.
-    places = {
-        "$(NAME)": "one", "$(ADDRESS)": "10.0.0.1", "/run/secrets/regdns": folder, "in-cluster": "https://10.0.0.1"}
-    for mark, text in places.items():
-        flags = [flag.replace(mark, text) for flag in flags]
-    shown = run(regdns, "check-config", *flags)
-    check("the server takes the flags of the pods", len(flags) > 5 and shown.returncode == 0, (flags, shown))
+    places = {"$(NAME)": "one", "/run/secrets/regdns": folder, "in-cluster": "https://10.0.0.1"}
+    for address in ["10.0.0.1", "fd00::1"]:
+        given = flags
+        for mark, text in (places | {"$(ADDRESS)": address}).items():
+            given = [flag.replace(mark, text) for flag in given]
+        shown = run(regdns, "check-config", *given)
+        check(f"the server takes the flags of a pod at {address}", len(given) > 5 and shown.returncode == 0, shown)
+    check("no listener is limited to IPv4", not any("0.0.0.0" in flag for flag in flags), flags)
 
 
 def main():
