@@ -22,13 +22,16 @@ package struct CatalogAccount: Sendable {
     package var counters: [(name: String, value: Int, help: String)]
     /// Whether the server has waited for it long enough: its first list is in the registry, or does not come.
     package var isSettled: Bool
+    /// Whether missing names get SERVFAIL because no node has loaded the source yet.
+    package var awaitsInitialLoad: Bool
 }
 
 extension CatalogAccount {
-    init(_ core: CatalogCore, entries: Int, isSettled: Bool) {
+    init(_ core: CatalogCore, entries: Int, isSettled: Bool, awaitsInitialLoad: Bool = false) {
         source = core.rules.source
         state = core.phase.rawValue
         problem = core.problem.isEmpty ? core.storeProblem : core.problem
+        if problem.isEmpty, core.isUnreachable { problem = "the source does not respond to probes" }
         isWriter = core.isWriter ?? false
         listedAt = core.listedAt
         things = core.things.count
@@ -48,5 +51,6 @@ extension CatalogAccount {
             ("races", counted.races, "Writes given up because somebody else had changed an entry meanwhile."),
         ]
         self.isSettled = isSettled
+        self.awaitsInitialLoad = awaitsInitialLoad
     }
 }

@@ -41,6 +41,10 @@ struct CatalogCore: Sendable {
     private(set) var wanted: [CatalogKey: CatalogItem]?
     /// What changed in the list and is not in the registry yet.
     private(set) var fresh: Set<CatalogKey> = []
+    /// Instances that the source does not list, but whose entries stay (`CatalogReading.kept`).
+    private var retained: Set<CatalogKey> = []
+    /// Instances that left the list and may still be in the registry. Tracked only while this node is the writer.
+    private var removed: Set<CatalogKey> = []
     /// Registrations whose ids somebody else has.
     private(set) var taken: [CatalogKey] = []
     private(set) var complaints: [String] = []
@@ -54,6 +58,16 @@ struct CatalogCore: Sendable {
     private var listedSession = 0
     /// While this session was the present one, others wrote what they saw. What was listed then may be older than that.
     private var foreignSession = -1
+    /// The latest session whose list has been written to the registry completely.
+    private var writtenSession: Int?
+    /// Whether other nodes can take over the writing.
+    private var isClustered = false
+    /// When the first of the current run of failed probes was sent.
+    private var probesFailingSince: Int64?
+    /// Whether probes have been failing for `CatalogRules.breakTime`.
+    private(set) var isUnreachable = false
+    /// When this node last checked which nodes have the source.
+    private var lastMemberCheck: Int64?
     /// Whether it is this node that writes; nil before anybody knows.
     private(set) var isWriter: Bool?
     private var nextRenewal = Int64.min
@@ -97,6 +111,8 @@ struct CatalogCore: Sendable {
         phase = .lost
         problem = fault.reason
         counters.losses += 1
+        // Other nodes may delete entries that this node's list still has.
+        if rules.sharesStore { markListOutdated() }
         return max(fault.pause, pauses.next(afterUse: use, random: &random))
     }
 
@@ -114,8 +130,43 @@ struct CatalogCore: Sendable {
     /// Whether this node can say what the source has. Short breaks do not count, or else the writer would be another
     /// one after each.
     func hasSource(now: Int64) -> Bool {
-        phase == .connected || lostAt.map { phase == .lost && now - $0 < rules.breakTime } ?? false
+        guard !isUnreachable else { return false }
+        return phase == .connected || lostAt.map { phase == .lost && now - $0 < rules.breakTime } ?? false
     }
+
+    /// Whether other nodes may write the entries of this source.
+    var hasOtherWriters: Bool { isClustered || rules.sharesStore }
+
+    /// Records the result of a probe of the source.
+    mutating func recordProbe(succeeded: Bool, sentAt: Int64, now: Int64) {
+        let wasUnreachable = isUnreachable
+        probesFailingSince = succeeded ? nil : probesFailingSince ?? sentAt
+        isUnreachable = probesFailingSince.map { now - $0 >= rules.breakTime } ?? false
+        // The connections that deliver changes may be dead even if the next probe succeeds.
+        if isUnreachable, !wasUnreachable { markListOutdated() }
+    }
+
+    /// Records that the node is running. After a long stall another node may have taken over in the meantime, and the
+    /// events that are waiting in the sockets are old.
+    mutating func recordMemberCheck(now: Int64) {
+        if isClustered, let lastMemberCheck, now - lastMemberCheck > rules.breakTime { markListOutdated() }
+        lastMemberCheck = now
+    }
+
+    /// Whether a difference would undo another node's writes: the list has been written before, and nothing that the
+    /// source has reported since then explains one of the changes. This happens after a network partition, during which
+    /// each side had a writer.
+    func undoesOtherWriter(_ difference: CatalogDifference) -> Bool {
+        guard isClustered, writtenSession == listedSession else { return false }
+        let retried = Set(taken).union(refusals.keys)
+        return difference.changes.contains { change in
+            !change.isRenewal && !fresh.contains(change.key) && !removed.contains(change.key)
+                && !retried.contains(change.key)
+        }
+    }
+
+    /// Allows only renewals until the source has been listed again. A list that is being fetched is not interrupted.
+    mutating func markListOutdated() { if wanted != nil { foreignSession = max(foreignSession, listedSession) } }
 
     /// Whether these members make another node the writer than before.
     func isNews(_ members: [String]) -> Bool { isWriter != rules.scope.isWriter(rules.node, among: members) }
@@ -127,6 +178,8 @@ struct CatalogCore: Sendable {
         let isAlone = rules.scope == .node || members.allSatisfy { $0 == rules.node }
         if !isWriter || isFirst && !isAlone { foreignSession = session }
         self.isWriter = isWriter
+        if !members.isEmpty { isClustered = true }
+        if !isWriter { removed = [] }
     }
 
     /// Whether others may have written what they saw later than this node saw its list. Who takes over lists anew
@@ -166,6 +219,12 @@ struct CatalogCore: Sendable {
         fresh = fresh.filter { now[$0] != nil }
         for (key, item) in now where before[key] != item { fresh.insert(key) }
         wanted = now
+        let wasRetained = retained
+        retained = Set(things.values.lazy.flatMap(\.kept).map { CatalogKey(namespace: .default, id: $0) })
+        guard isWriter == true else { return }
+        removed.formUnion(before.keys.lazy.filter { now[$0] == nil })
+        removed.formUnion(wasRetained.subtracting(retained))
+        removed = removed.filter { now[$0] == nil && !retained.contains($0) }
     }
 
     // MARK: The registry
@@ -188,9 +247,7 @@ struct CatalogCore: Sendable {
         var difference = CatalogDifference(rules: rules, layout: layout, writesWhole: writesWhole)
         let refused = refusals.filter { key, refusal in refusal.until > now && wanted?[key] == refusal.item }
         difference.unknown = Set(things.values.compactMap(\.unknown))
-        for thing in things.values {
-            for id in thing.kept { difference.kept.insert(CatalogKey(namespace: .default, id: id)) }
-        }
+        difference.kept = retained
         difference.compare(
             isOutdated ? nil : wanted, fresh: fresh, refused: Set(refused.keys), owned: owned,
             renews: now >= nextRenewal, find: find)
@@ -204,7 +261,11 @@ struct CatalogCore: Sendable {
         rest = difference.changes.isEmpty ? (catalogChanges, earlier.newsCount) : nil
         taken = difference.taken
         refusals = refusals.filter { key, refusal in wanted?[key] == refusal.item }
-        if !earlier.isOutdated { fresh = fresh.filter { wanted?[$0] != earlier.wanted?[$0] } }
+        if !earlier.isOutdated {
+            fresh = fresh.filter { wanted?[$0] != earlier.wanted?[$0] }
+            removed.subtract(earlier.removed)
+            if earlier.wanted != nil { writtenSession = earlier.listedSession }
+        }
         if time >= nextRenewal { nextRenewal = time + rules.renewal }
     }
 

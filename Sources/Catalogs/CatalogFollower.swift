@@ -35,6 +35,9 @@ package final class CatalogFollower: Sendable {
 
     private let rules: CatalogRules
     private let follow: @Sendable (@escaping Tell) async throws(CatalogFault) -> Void
+    /// Nil for a source that only this node can see.
+    private let shared: (any SharedCatalogSource)?
+    private let initialLoad: InitialLoad?
     private let registry: Registry
     private let writer: any RegistryWriter
     private let isComplete: @Sendable () -> Bool
@@ -45,6 +48,8 @@ package final class CatalogFollower: Sendable {
     private let isSettled = Atomic<Bool>(false)
     /// When the registry was complete for the first time; the least number before that.
     private let completeAt = Atomic<Int64>(.min)
+    /// When this node last changed an entry; the least number before that.
+    private let lastWriteAt = Atomic<Int64>(.min)
     /// Ends a wait of the writer. Any number of wishes are one.
     private let wishes: AsyncStream<Void>
     private let wish: AsyncStream<Void>.Continuation
@@ -59,12 +64,16 @@ package final class CatalogFollower: Sendable {
     ///     would go over what they know of the same things.
     ///   - members: for sources that several nodes share: is told whether this node has the source now, and returns the
     ///     nodes that have it, where none has those that follow it, and nobody where this node is alone.
+    ///   - initialLoad: is notified when the source has been loaded once; nil if nothing depends on that.
     package init<Source: CatalogSource>(
         _ source: Source, _ rules: CatalogRules, registry: Registry, writer: any RegistryWriter, time: Time,
         isComplete: @escaping @Sendable () -> Bool = { true },
-        members: @escaping @Sendable (_ hasSource: Bool) -> [String] = { _ in [] }, logger: Logger
+        members: @escaping @Sendable (_ hasSource: Bool) -> [String] = { _ in [] },
+        initialLoad: InitialLoad? = nil, logger: Logger
     ) {
         self.rules = rules
+        shared = source as? any SharedCatalogSource
+        self.initialLoad = initialLoad
         follow = { tell throws(CatalogFault) in
             try await source.follow { news in tell(news.map { source.read($0) }) }
         }
@@ -83,6 +92,7 @@ package final class CatalogFollower: Sendable {
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.followSource() }
+            group.addTask { await self.probeSource() }
             group.addTask {
                 while !Task.isCancelled {
                     self.wish.yield()
@@ -94,11 +104,21 @@ package final class CatalogFollower: Sendable {
     }
 
     package var account: CatalogAccount {
-        let completeAt = completeAt.load(ordering: .acquiring)
-        let isOverdue = completeAt != .min && time.clock.monotonicMilliseconds() - completeAt >= rules.patience
-        let isSettled = isSettled.load(ordering: .acquiring) || isOverdue
+        if isStalled { isSettled.store(true, ordering: .releasing) }
+        let isSettled = isSettled.load(ordering: .acquiring)
         let entries = registry.entryCount(ownedBy: rules.witness, of: rules.source)
-        return CatalogAccount(core.withLock { $0 }, entries: entries, isSettled: isSettled)
+        return CatalogAccount(
+            core.withLock { $0 }, entries: entries, isSettled: isSettled, awaitsInitialLoad: awaitsInitialLoad)
+    }
+
+    private var awaitsInitialLoad: Bool { initialLoad?.isDone == false }
+
+    /// Whether neither listing nor writing has made progress for `CatalogRules.patience`.
+    private var isStalled: Bool {
+        let completeAt = completeAt.load(ordering: .acquiring)
+        guard completeAt != .min else { return false }
+        let progressAt = max(completeAt, lastWriteAt.load(ordering: .relaxed), shared?.lastListProgress ?? .min)
+        return time.clock.monotonicMilliseconds() - progressAt >= rules.patience
     }
 
     // MARK: The source
@@ -132,7 +152,12 @@ package final class CatalogFollower: Sendable {
 
     /// Follows the source until it has told all, breaks, or is to be listed anew.
     private func session(_ relist: Int64) async -> End {
-        core.withLock { $0.beginSession() }
+        let hasOtherWriters = core.withLock { core in
+            core.beginSession()
+            return core.hasOtherWriters
+        }
+        // Cached state may be older than what another node has written in the meantime.
+        if hasOtherWriters { shared?.discardCache() }
         return await withTaskGroup(of: End.self) { group in
             group.addTask {
                 do throws(CatalogFault) {
@@ -150,6 +175,25 @@ package final class CatalogFollower: Sendable {
             // The other one ends as well before the next session begins, so that no old news follows new one.
             group.cancelAll()
             return end
+        }
+    }
+
+    /// Probes the source, so that this node stops writing, and another can take over, soon after it is cut off.
+    private func probeSource() async {
+        guard let shared else { return }
+        while !Task.isCancelled {
+            await time.sleep(Self.memberPause)
+            guard core.withLock({ $0.hasOtherWriters && $0.phase != .connecting }) else { continue }
+            let sentAt = time.clock.monotonicMilliseconds()
+            let succeeded = await shared.isReachable(within: .milliseconds(rules.breakTime))
+            guard !Task.isCancelled else { return }
+            let now = time.clock.monotonicMilliseconds()
+            let isChanged = core.withLock { core in
+                let wasUnreachable = core.isUnreachable
+                core.recordProbe(succeeded: succeeded, sentAt: sentAt, now: now)
+                return core.isUnreachable != wasUnreachable
+            }
+            if isChanged { wish.yield() }
         }
     }
 
@@ -207,7 +251,8 @@ package final class CatalogFollower: Sendable {
         let clock = time.clock
         let end = clock.monotonicMilliseconds() + (canWrite ? rules.check : Self.shortPause)
         while !Task.isCancelled, case let rest = end - clock.monotonicMilliseconds(), rest > 0 {
-            await time.sleep(rules.scope == .node ? rest : min(rest, Self.memberPause))
+            await time.sleep(rules.scope == .node && !awaitsInitialLoad ? rest : min(rest, Self.memberPause))
+            checkInitialLoad()
             if let members = sharers, core.withLock({ $0.isNews(members) }) { return }
         }
     }
@@ -216,12 +261,26 @@ package final class CatalogFollower: Sendable {
     private var sharers: [String]? {
         guard rules.scope != .node, canWrite else { return nil }
         let now = time.clock.monotonicMilliseconds()
-        return members(core.withLock { $0.hasSource(now: now) })
+        let hasSource = core.withLock { core in
+            core.recordMemberCheck(now: now)
+            return core.hasSource(now: now)
+        }
+        return members(hasSource)
+    }
+
+    private func checkInitialLoad() {
+        guard let initialLoad, awaitsInitialLoad, canWrite else { return }
+        // Nodes that share an external store learn about each other only from its entries.
+        let trustsNewEntries = rules.scope == .node && core.withLock { $0.phase == .lost }
+        initialLoad.check(trustsNewEntries: trustsNewEntries) {
+            registry.instances(namespace: .default).contains { $0.catalogOrigin?.source == rules.source }
+        }
     }
 
     /// Writes what the registry lacks.
     private func settle() async {
         guard canWrite else { return }
+        checkInitialLoad()
         let members = sharers ?? []
         let (isWriter, needsList) = core.withLock { core in
             core.take(members)
@@ -241,11 +300,17 @@ package final class CatalogFollower: Sendable {
             let difference = core.difference(
                 registry.layout, owned: owned, now: now, writesWhole: writer.takesSingleWrites
             ) { self.find($0) }
+            if core.undoesOtherWriter(difference) {
+                self.core.withLock { $0.markListOutdated() }
+                wish.yield()
+                return
+            }
             switch await write(difference, core, size: attempt == 0 ? rules.groupMax : 1) {
             case .done:
                 self.core.withLock { $0.settled(difference, of: core, changes, at: now) }
-                if core.wanted != nil, !core.isOutdated { isSettled.store(true, ordering: .releasing) }
-                return
+                guard core.wanted != nil, !core.isOutdated else { return }
+                initialLoad?.finish()
+                return isSettled.store(true, ordering: .releasing)
             case .overtaken: continue
             case .unavailable: return
             }
@@ -299,6 +364,9 @@ package final class CatalogFollower: Sendable {
             return await refuse(group, error, core)
         }
         self.core.withLock { state in for change in group { state.wrote(change) } }
+        if group.contains(where: { !$0.isRenewal }) {
+            lastWriteAt.store(time.clock.monotonicMilliseconds(), ordering: .relaxed)
+        }
         return .done
     }
 

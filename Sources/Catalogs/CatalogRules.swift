@@ -8,6 +8,8 @@ package struct CatalogRules: Sendable {
     /// This node's name in the cluster.
     package var node: String
     package var scope: CatalogScope
+    /// Whether other nodes may follow the same source and write to the same external store without coordination.
+    package var sharesStore = false
     /// How long an entry stays when no node that sees it runs any more: nobody renews its lease then. As long as one
     /// runs, the entry stays also while the source itself is away.
     package var lease: Int64
@@ -17,7 +19,7 @@ package struct CatalogRules: Sendable {
     package var relist: Int64 = 600_000
     /// Between two looks whether the registry still has what it should.
     package var check: Int64 = 10_000
-    /// A server whose registry is complete is ready without the first list after so long.
+    /// The server becomes ready without the first list once that list has made no progress for this long.
     package var patience: Int64 = 10_000
     /// A node that lacks the source for so long leaves the writing to others that have it.
     package var breakTime: Int64 = 5_000

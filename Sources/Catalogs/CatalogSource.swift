@@ -20,6 +20,24 @@ package protocol CatalogSource: Sendable {
     func read(_ thing: Thing) -> CatalogReading
 }
 
+/// A source that several nodes of a cluster follow while one of them writes.
+package protocol SharedCatalogSource: CatalogSource {
+    /// Sends a cheap request and returns whether the source responded in time. `follow` alone can take minutes to
+    /// notice that packets are being dropped, because it waits for changes.
+    func isReachable(within timeout: Duration) async -> Bool
+
+    /// Makes the next call of `follow` fetch a new list instead of resuming from cached state.
+    func discardCache()
+
+    /// When the latest part of a list arrived, in monotonic milliseconds; nil if the source does not track this.
+    var lastListProgress: Int64? { get }
+}
+
+extension SharedCatalogSource {
+    package func discardCache() {}
+    package var lastListProgress: Int64? { nil }
+}
+
 /// What a source tells. Things have ids by which they are found again after a restart of the source, and of regdns.
 package enum CatalogNews<Thing: Sendable>: Sendable {
     /// All things that there are; what is not among them has gone.
@@ -71,24 +89,34 @@ package struct CatalogReading: Hashable, Sendable {
     }
 }
 
+extension CatalogReading {
+    /// The same instances as `kept` ones: existing entries are retained, and no entry is created or changed.
+    package var retainingOnly: CatalogReading { CatalogReading(kept: kept.union(items.map(\.id))) }
+}
+
 /// A registration that a source has for us.
 package struct CatalogItem: Hashable, Sendable {
     package let namespace: Namespace
     /// With its `instance`, whose origin is left to `CatalogFollower`.
     package let registration: Registration
 
+    /// The default DNS TTL of pods and containers, in seconds. They come and go much faster than their lease expires.
+    package static let defaultDNSTTL: UInt32 = 5
+
     /// - Parameters:
     ///   - id: the same for the same service whenever it is listed, and for no other one in the namespace.
     ///   - metadata: compact JSON, as `extra` is.
+    ///   - dnsTTL: in seconds; with 0, DNS responses may be cached for the rest of the lease.
     package init(
         namespace: Namespace = .default, service: String, id: String, endpointType: String = "tcp", endpoint: String,
-        tags: [String] = [], status: String = "UP", metadata: [UInt8]? = nil, extra: [UInt8]? = nil
+        tags: [String] = [], status: String = "UP", metadata: [UInt8]? = nil, extra: [UInt8]? = nil,
+        dnsTTL: UInt32 = 0
     ) {
         self.namespace = namespace
         var (host, port) = (ServiceHost.none, 0)
         if case .understood(let known, let number) = EndpointAddress(endpoint) { (host, port) = (known, number) }
         registration = Registration(
-            host: host, port: port,
+            host: host, port: port, ttl: dnsTTL,
             instance: InstanceAttributes(
                 service: service, id: id, tags: tags, status: status, endpointType: endpointType, endpoint: endpoint,
                 metadata: metadata, extra: extra, origin: ""))
@@ -99,7 +127,8 @@ package struct CatalogItem: Hashable, Sendable {
         registration.instance.map {
             CatalogItem(
                 namespace: namespace, service: $0.service, id: $0.id + mark, endpointType: $0.endpointType,
-                endpoint: $0.endpoint, tags: $0.tags, status: $0.status, metadata: $0.metadata, extra: $0.extra)
+                endpoint: $0.endpoint, tags: $0.tags, status: $0.status, metadata: $0.metadata, extra: $0.extra,
+                dnsTTL: registration.ttl)
         }
     }
 
@@ -107,6 +136,11 @@ package struct CatalogItem: Hashable, Sendable {
     package init(namespace: Namespace = .default, registration: Registration) {
         self.namespace = namespace
         self.registration = registration
+    }
+
+    /// The longest DNS TTL for an instance whose health is checked at this interval. At least 1, since 0 means unset.
+    static func dnsTTL(checkedEvery interval: Duration) -> UInt32 {
+        max(1, UInt32(clamping: interval.components.seconds))
     }
 
     package var service: String { registration.instance?.service ?? "" }

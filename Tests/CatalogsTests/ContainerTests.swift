@@ -99,11 +99,12 @@ struct ContainerTests {
 
     private func container(
         image: String = "web", state: String = #""Running":true"#, network: String = "default",
+        healthCheck: String = "null",
         environment: String = "[]", published: String = #"{"80/tcp":[{"HostIp":"0.0.0.0","HostPort":"8000"}]}"#
     ) throws -> Container {
         let text = """
-            {"Id":"a1","Name":"/c1","Config":{"Image":"\(image)","Env":\(environment)},"State":{\(state)},
-             "HostConfig":{"NetworkMode":"\(network)"},
+            {"Id":"a1","Name":"/c1","Config":{"Image":"\(image)","Env":\(environment),"Healthcheck":\(healthCheck)},
+             "State":{\(state)},"HostConfig":{"NetworkMode":"\(network)"},
              "NetworkSettings":{"Ports":\(published),"Networks":{"\(network)":{"IPAddress":"172.18.0.2"}}}}
             """
         return try #require(Container(try JSONValue.parse(Array(text.utf8))))
@@ -143,6 +144,22 @@ struct ContainerTests {
         arguments: ["web@sha256:01", "a/web:1@sha256:01", "r:5000/a/web@sha256:01"])
     func digest(_ image: String) throws {
         #expect(read(try container(image: image)).items.map(\.service) == ["web"])
+    }
+
+    @Test(
+        "The DNS TTL is 5 s, or the check interval if that is shorter",
+        arguments: [
+            ("null", "[]", 5), (#"{"Test":["CMD","true"]}"#, "[]", 5),
+            (#"{"Test":["CMD","true"],"Interval":2500000000}"#, "[]", 2),
+            (#"{"Test":["NONE"],"Interval":2000000000}"#, "[]", 5),
+            ("null", #"["SERVICE_CHECK_TCP=true","SERVICE_80_CHECK_INTERVAL=3s"]"#, 3),
+            ("null", #"["SERVICE_CHECK_HTTP=/","SERVICE_CHECK_INTERVAL=200ms"]"#, 1),
+            ("null", #"["SERVICE_CHECK_TTL=4s"]"#, 4), ("null", #"["SERVICE_CHECK_INTERVAL=1s"]"#, 5),
+        ] as [(String, String, UInt32)])
+    func dnsTTL(_ healthCheck: String, _ environment: String, _ expected: UInt32) throws {
+        let items = read(try container(healthCheck: healthCheck, environment: environment)).items
+        #expect(items.map(\.registration.ttl) == [expected])
+        #expect(items.map { $0.marked("-other")?.registration.ttl } == [expected])
     }
 
     @Test("Owners are told what cannot work")

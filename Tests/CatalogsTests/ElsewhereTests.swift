@@ -1,4 +1,5 @@
 import JSON
+import RegdnsTestKit
 import RegistryStore
 import Testing
 
@@ -12,17 +13,41 @@ struct ElsewhereTests {
         // Each says whether something is different now.
         var changes = [list.take(["a": "1", "b": "1"], isDoubtful: true, now: 0), list.set("b", nil)]
         changes.append(list.take([:], isDoubtful: true, now: 1_000))
-        #expect(list.all == ["a": "1"] && Array(list.listed).isEmpty)
+        #expect(list.all.mapValues(\.thing) == ["a": "1"] && Array(list.listed).isEmpty)
         changes.append(list.take([:], isDoubtful: false, now: 50_000))
         // It comes back, unchanged.
         changes.append(list.take(["a": "1"], isDoubtful: false, now: 60_000))
         changes.append(list.drop(now: 1_000_000))
         changes.append(list.take([:], isDoubtful: true, now: 1_000_000))
         changes.append(list.drop(now: 1_089_999))
-        #expect(list.all == ["a": "1"])
+        #expect(list.all.mapValues(\.thing) == ["a": "1"])
         changes.append(list.drop(now: 1_090_000))
         #expect(list.all.isEmpty)
-        #expect(changes == [true, true, false, false, false, false, false, false, true])
+        #expect(changes == [true, true, true, false, true, false, true, false, true])
+    }
+
+    @Test("A missing instance keeps its entry, and never gets a new one")
+    func missingIsNotRevived() throws {
+        let bench = try CatalogBench()
+        var core = CatalogCore(CatalogBench.rules("a"))
+        var list = RememberedList<String>()
+        func apply(_ listed: [String: String]) throws {
+            _ = list.take(listed, isDoubtful: true, now: 0)
+            core.take(.all(list.all.mapValues { $0.reading { reading($0) } }), now: bench.clock.registryClock.now)
+            try bench.settle(&core)
+        }
+        try apply(["1": "s/1", "2": "s/2"])
+        let deleted = try #require(bench.registry.entry(namespace: .default, id: "2"))
+        try bench.registry.apply([.delete(namespace: .default, key: deleted.key)])
+        try apply([:])
+        #expect(bench.registry.instances(namespace: .default).map { $0.instance?.id } == ["1"])
+    }
+
+    @Test("The DNS TTL of a mirrored instance is at most the interval of its Consul checks")
+    func checkInterval() throws {
+        let checks = #"{"Status":"passing","Interval":"0s"},{"Status":"passing","Interval":"2s"}"#
+        let json = try JSONValue.parse(Array(Self.answer("", checks).utf8))
+        #expect(ConsulInstance(json, service: "web")?.item?.registration.ttl == 2)
     }
 
     @Test("A part of a list says nothing of the others")
@@ -30,7 +55,7 @@ struct ElsewhereTests {
         var list = RememberedList<String>()
         _ = list.take(["a": "web", "b": "db"], isDoubtful: false, now: 0)
         let isChanged = list.take([:], part: { $0 == "web" }, isDoubtful: false, now: 1)
-        #expect(isChanged && list.all == ["b": "db"])
+        #expect(isChanged && list.all.mapValues(\.thing) == ["b": "db"])
     }
 
     private static func answer(_ service: String, _ checks: String = "", node: String = "10.0.0.9") -> String {

@@ -104,6 +104,112 @@ struct FollowerTests {
         }
     }
 
+    @Test("A writer that finds another node's deletion lists the source again instead of undoing it")
+    func returningWriter() async throws {
+        let bench = try FollowerBench()
+        var rules = CatalogBench.rules("a")
+        rules.scope = .shared("cluster")
+        rules.check = 1_000
+        try await bench.run(rules) { follower, sessions in
+            let first = try #require(await sessions.next())
+            first.tell(.all(["x": ["s/1"], "y": ["s/2"], "z": ["s/3"]]))
+            try await bench.until { follower.account.isSettled }
+            // Changes that the source reports need no new list.
+            first.tell(.one("z", nil))
+            try await bench.has(["s/1", "s/2"])
+
+            let entry = try #require(bench.registry.entry(namespace: .default, id: "2"))
+            try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
+            try await bench.advance(milliseconds: 1_000)
+            let second = try #require(await sessions.next())
+            #expect(bench.content == ["s/1"])
+            second.tell(.all(["x": ["s/1", "s/4"]]))
+            try await bench.has(["s/1", "s/4"])
+        }
+    }
+
+    @Test("A writer whose probes fail stops advertising the source although its connection looks open")
+    func silentSource() async throws {
+        let bench = try FollowerBench()
+        var rules = CatalogBench.rules("a")
+        rules.scope = .shared("cluster")
+        let members = Members(["a"])
+        try await bench.run(rules, members, probed: true) { follower, sessions in
+            try #require(await sessions.next()).tell(.all(["x": ["s/1"]]))
+            try await bench.until { members.hasSource == true }
+            try await bench.until {
+                bench.time.advance(milliseconds: 1_000)
+                return members.hasSource == false
+            }
+            #expect(follower.account.state == "connected" && follower.account.problem.contains("probes"))
+        }
+    }
+
+    @Test("A node is not ready while its first list makes progress")
+    func slowFirstList() async throws {
+        let bench = try FollowerBench()
+        try await bench.run(probed: true) { follower, _ in
+            try await bench.until { bench.time.sleepers == 3 }
+            bench.time.advance(milliseconds: ProbedSource.listDuration + 9_999)
+            #expect(!follower.account.isSettled)
+            bench.time.advance(milliseconds: 1)
+            #expect(follower.account.isSettled)
+        }
+    }
+
+    @Test("With a shared store, a node that has lost the source does not restore what the others delete")
+    func sharedStore() throws {
+        let bench = try CatalogBench()
+        var rules = CatalogBench.rules("a")
+        rules.sharesStore = true
+        var core = CatalogCore(rules)
+        var random = SeededRandom(seed: 1)
+        core.list(["s/1"], at: bench.clock.registryClock.now)
+        try bench.settle(&core)
+        _ = core.lose(CatalogFault("timed out"), now: bench.clock.registryClock.now, random: &random)
+        let entry = try #require(bench.registry.entry(namespace: .default, id: "1"))
+        try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
+        try bench.settle(&core)
+        #expect(bench.content.isEmpty)
+    }
+
+    @Test("A node gives up the source after five seconds of failed probes, and lists again after a stall")
+    func probesAndStalls() {
+        var rules = CatalogBench.rules("a")
+        rules.scope = .shared("cluster")
+        var core = CatalogCore(rules)
+        func relist() {
+            core.beginSession()
+            core.list(["s/1"], at: VirtualClock().registryClock.now)
+        }
+        core.take(["a"])
+        relist()
+        core.recordProbe(succeeded: false, sentAt: 0, now: 4_999)
+        #expect(core.hasSource(now: 4_999) && !core.needsList)
+        core.recordProbe(succeeded: false, sentAt: 4_999, now: 5_000)
+        #expect(!core.hasSource(now: 5_000) && core.needsList)
+        core.recordProbe(succeeded: true, sentAt: 6_000, now: 6_000)
+        #expect(core.hasSource(now: 6_000) && core.isOutdated)
+
+        relist()
+        for now: Int64 in [6_000, 7_000] { core.recordMemberCheck(now: now) }
+        #expect(!core.isOutdated)
+        core.recordMemberCheck(now: 20_000)
+        #expect(core.needsList)
+    }
+
+    @Test(
+        "A source counts as loaded if a peer says so, or if its entries predate the start",
+        arguments: [
+            (InitialLoad.PeerState.unread, [false, true], false), (.unread, [true], true), (.loaded, [false], true),
+            (.writing, [true, true], false),
+        ])
+    func initialLoad(peers: InitialLoad.PeerState, hasEntries: [Bool], isDone: Bool) {
+        let load = InitialLoad(peers: { peers }, onDone: {})
+        for value in hasEntries { load.check(trustsNewEntries: false) { value } }
+        #expect(load.isDone == isDone)
+    }
+
     @Test("What the store refuses is told of, and keeps nothing else out")
     func refusals() async throws {
         let bench = try FollowerBench()
@@ -143,6 +249,23 @@ private final class ScriptedSource: CatalogSource {
     }
 
     func read(_ thing: [String]) -> CatalogReading { CatalogReading(items: items(thing)) }
+}
+
+/// A scripted source whose probes fail, and whose first list makes progress for a minute.
+private struct ProbedSource: SharedCatalogSource {
+    static let listDuration: Int64 = 60_000
+
+    let script: ScriptedSource
+    let clock: VirtualClock
+    let start: Int64
+
+    func follow(_ tell: @escaping @Sendable (CatalogNews<[String]>) -> Void) async throws(CatalogFault) {
+        try await script.follow(tell)
+    }
+
+    func read(_ thing: [String]) -> CatalogReading { script.read(thing) }
+    func isReachable(within timeout: Duration) async -> Bool { false }
+    var lastListProgress: Int64? { min(clock.now, start + Self.listDuration) }
 }
 
 /// Time that stands still until a test moves it, with those who wait for it.
@@ -234,16 +357,20 @@ private struct FollowerBench {
     /// Runs a follower as long as the body does.
     func run(
         _ rules: CatalogRules = CatalogBench.rules("a"), node: String = "a",
-        _ members: Members = Members(["a"]),
+        _ members: Members = Members(["a"]), probed: Bool = false,
         _ body: (CatalogFollower, inout AsyncStream<ScriptedSource.Session>.Iterator) async throws -> Void
     ) async throws {
         let time = time
         var rules = rules
         rules.node = node
-        let follower = CatalogFollower(
-            source, rules, registry: registry, writer: registry,
-            time: .init(clock: time.clock.registryClock) { await time.sleep($0) }, members: { members.ask($0) },
-            logger: Logger(label: "test"))
+        func follow(_ source: some CatalogSource) -> CatalogFollower {
+            CatalogFollower(
+                source, rules, registry: registry, writer: registry,
+                time: .init(clock: time.clock.registryClock) { await time.sleep($0) }, members: { members.ask($0) },
+                logger: Logger(label: "test"))
+        }
+        let follower =
+            probed ? follow(ProbedSource(script: source, clock: time.clock, start: time.clock.now)) : follow(source)
         let task = Task { await follower.run() }
         var sessions = source.sessions.makeAsyncIterator()
         do {

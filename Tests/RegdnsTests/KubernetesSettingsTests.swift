@@ -24,6 +24,21 @@ struct KubernetesSettingsTests {
     @Test("Without a server nothing is followed", arguments: [[:], ["catalog-kubernetes": ["off"]]])
     func off(_ flags: [String: [String]]) throws { #expect(try choice(flags) == nil) }
 
+    @Test("The DNS TTL is set per source and cannot be 0")
+    func dnsTTL() throws {
+        var flags = ["catalog-kubernetes": ["http://127.0.0.1:8001"], "catalog-docker": ["unix:///d"]]
+        func ttls() throws -> [UInt32?] {
+            let docker = try DockerChoice(try SettingValues(flags: flags, environment: [:]), hostName: "h")
+            return [try choice(flags)?.rules.dnsTTL, docker?.containers.dnsTTL]
+        }
+        #expect(try ttls() == [5, 5])
+        flags["catalog-kubernetes-dns-ttl"] = ["30"]
+        flags["catalog-docker-dns-ttl"] = ["1m"]
+        #expect(try ttls() == [30, 60])
+        flags["catalog-kubernetes-dns-ttl"] = ["0"]
+        #expect(throws: UserError.self) { try ttls() }
+    }
+
     @Test("By Amalgam8's variables it is as with Amalgam8")
     func amalgam8() throws {
         let environment = ["A8_K8S_URL": "http://10.0.0.1:8080/", "A8_K8S_TOKEN": "secret"]

@@ -41,6 +41,7 @@ struct SettingValuesTests {
             catalog-docker-resync catalog-docker-cleanup catalog-docker-deregister catalog-docker-hostname
             catalog-docker-host-address catalog-kubernetes catalog-kubernetes-token-file catalog-kubernetes-ca
             catalog-kubernetes-namespace catalog-kubernetes-tags catalog-kubernetes-annotations
+            catalog-kubernetes-dns-ttl catalog-docker-dns-ttl store-sentinel-user store-sentinel-password-file
             catalog-files catalog-ssdp
             catalog-eureka catalog-eureka-ca catalog-eureka-cert catalog-eureka-key catalog-eureka-interval
             catalog-consul catalog-consul-ca catalog-consul-cert catalog-consul-key catalog-consul-token-file

@@ -40,6 +40,8 @@ package struct Container: Hashable, Sendable {
     let isPaused: Bool
     /// What its own health check says: `healthy`, `unhealthy`, `starting`; empty without one.
     let health: String
+    /// The interval of its `HEALTHCHECK`; nil without one.
+    let healthCheckInterval: Duration?
     package let exitCode: Int64
     /// When it ended last, in milliseconds since 1970; nil when it never has.
     package let endedAt: Int64?
@@ -73,10 +75,18 @@ package struct Container: Hashable, Sendable {
         isRunning = state?.member("Running")?.boolValue ?? false && !isRestarting
         isPaused = state?.member("Paused")?.boolValue ?? false
         health = state?.member("Health")?.text("Status") ?? ""
+        healthCheckInterval = config.member("Healthcheck").flatMap(Self.interval)
         exitCode = state?.member("ExitCode")?.int64Value ?? 0
         // Engines write the year 1 for never.
         let end = CivilTime.unixMilliseconds(rfc3339: state?.text("FinishedAt") ?? "") ?? 0
         endedAt = end > 0 ? end : nil
+    }
+
+    private static func interval(ofHealthCheck check: JSONValue) -> Duration? {
+        guard let kind = check.member("Test")?.arrayValue?.first?.stringValue, kind != "NONE" else { return nil }
+        let nanoseconds = check.member("Interval")?.int64Value ?? 0
+        // 0 selects the engine's default.
+        return nanoseconds > 0 ? .nanoseconds(nanoseconds) : .seconds(30)
     }
 
     /// The address at which other containers reach it.

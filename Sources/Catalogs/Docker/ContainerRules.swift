@@ -31,6 +31,8 @@ package struct ContainerRules: Hashable, Sendable {
     package var isExplicit = false
     /// `-useIpFromLabel`: the label that has a container's address.
     package var addressLabel: String?
+    /// The DNS TTL of the instances, in seconds. A shorter health check interval overrides it.
+    package var dnsTTL = CatalogItem.defaultDNSTTL
     /// What stands before the names of these flags, for advice.
     package var flagStart = "--catalog-docker-"
 
@@ -97,11 +99,12 @@ package struct ContainerRules: Hashable, Sendable {
         let (address, doubt) = address(of: port, seen)
         let number = Int(isInternal ? port.inner : port.binding.port) ?? 0
         let isOut = container.isPaused || container.health == "unhealthy" || seen.ill.contains(id)
+        let checkIntervals = [container.healthCheckInterval, words.checkInterval].compactMap { $0 }
         reading.items.append(
             CatalogItem(
                 service: service, id: id, endpointType: isDatagram ? "udp" : "tcp",
                 endpoint: HostPort.text(address, number), tags: tags, status: isOut ? "OUT_OF_SERVICE" : "UP",
-                metadata: words.json))
+                metadata: words.json, dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min)))
         let doubts = [
             doubt, container.tagProblem.map { "has no common tags: the template \($0)" },
             words.program.map { "its check \($0) is not run, for it is a program; use a HEALTHCHECK" },

@@ -1,3 +1,4 @@
+import Basics
 import JSON
 import RegistryStore
 
@@ -40,6 +41,13 @@ struct ContainerWords {
 
     /// The variable of a program that is to say how the service is; nil without one.
     var program: String? { ServiceCheck.program(values) }
+
+    /// The interval of the `SERVICE_CHECK_*` check, or how long its heartbeats are valid; nil without such a check.
+    var checkInterval: Duration? {
+        guard let check = ServiceCheck(words: values, at: "") else { return nil }
+        if case .heartbeat(let validity) = check.question { return DurationText.parse(validity) }
+        return DurationText.parse(check.interval)
+    }
 
     /// All that is left, as an object of texts; nil when nothing is.
     var json: [UInt8]? {

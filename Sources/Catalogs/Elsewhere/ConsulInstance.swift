@@ -33,7 +33,8 @@ package struct ConsulInstance: Hashable, Sendable {
         if address.isEmpty { address = node.member("Address")?.stringValue ?? "" }
         if address.contains(":"), !address.hasPrefix("[") { address = "[\(address)]" }
         let port = body.member("Port")?.int64Value ?? 0
-        let health = (value.member("Checks")?.arrayValue ?? []).compactMap { $0.member("Status")?.stringValue }
+        let checks = value.member("Checks")?.arrayValue ?? []
+        let health = checks.compactMap { $0.member("Status")?.stringValue }
         let isCritical = health.contains { $0 != "passing" && $0 != "warning" }
         let plain = CatalogItem(
             service: service, id: id, endpoint: port == 0 ? address : "\(address):\(port)",
@@ -42,6 +43,8 @@ package struct ConsulInstance: Hashable, Sendable {
         let weight = body.member("Weights")?.member(health.contains("warning") ? "Warning" : "Passing")?.int64Value
         var registration = plain.registration
         registration.weight = weight.map { Int(min(max($0, 0), 65_535)) } ?? 1
+        let intervals = checks.compactMap { $0.member("Interval")?.stringValue.flatMap(DurationText.parse) }
+        registration.ttl = intervals.filter { $0 > .zero }.min().map(CatalogItem.dnsTTL) ?? 0
         item = CatalogItem(registration: registration)
     }
 }

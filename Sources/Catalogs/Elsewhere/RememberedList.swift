@@ -1,8 +1,21 @@
-/// What another registry lists, and for a while what has vanished there without a word.
+/// The instances that another registry lists, plus those that recently disappeared without a deletion event.
 ///
-/// A registry that was started anew has lost what it knew until the services have registered again. What it listed
-/// before stays as long as that takes, or its restart would empty ours.
+/// A restarted registry is empty until its services have registered again. Missing instances are retained for that
+/// long, so that the restart does not empty this registry too. They may also have been deleted, so they must never be
+/// registered again from this list.
 package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
+    /// One instance of the list.
+    package struct Element: Hashable, Sendable {
+        package let thing: Thing
+        /// Whether the other registry no longer lists it.
+        package let isMissing: Bool
+
+        /// What the instance registers: `read` of it while it is listed. A missing one only retains its entries.
+        package func reading(_ read: (Thing) -> CatalogReading) -> CatalogReading {
+            isMissing ? read(thing).retainingOnly : read(thing)
+        }
+    }
+
     private struct Known: Sendable {
         var thing: Thing
         /// Monotonic milliseconds; nil while it is listed.
@@ -16,8 +29,13 @@ package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
 
     package init() {}
 
-    /// All things, those that are missed included.
-    package var all: [String: Thing] { known.mapValues(\.thing) }
+    /// All instances, including the missing ones.
+    package var all: [String: Element] {
+        known.mapValues { Element(thing: $0.thing, isMissing: $0.missingSince != nil) }
+    }
+
+    /// The ids of the missing instances.
+    package var missing: Set<String> { Set(known.filter { $0.value.missingSince != nil }.keys) }
 
     /// Those that are listed.
     package var listed: some Sequence<Thing> { known.values.lazy.filter { $0.missingSince == nil }.map(\.thing) }
@@ -32,13 +50,9 @@ package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
         _ list: [String: Thing], part: ((Thing) -> Bool)? = nil, isDoubtful: Bool, now: Int64
     ) -> Bool {
         var isChanged = false
-        for (id, old) in known where list[id] == nil && part?(old.thing) ?? true {
-            if old.missingSince == nil, isDoubtful {
-                known[id]?.missingSince = now
-            } else if old.missingSince == nil {
-                known[id] = nil
-                isChanged = true
-            }
+        for (id, old) in known where list[id] == nil && old.missingSince == nil && part?(old.thing) ?? true {
+            known[id] = isDoubtful ? Known(thing: old.thing, missingSince: now) : nil
+            isChanged = true
         }
         for (id, thing) in list { isChanged = set(id, thing) || isChanged }
         return drop(now: now) || isChanged
@@ -47,7 +61,7 @@ package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
     /// One that came, changed, or went for certain.
     package mutating func set(_ id: String, _ thing: Thing?) -> Bool {
         defer { known[id] = thing.map { Known(thing: $0) } }
-        return known[id]?.thing != thing
+        return known[id]?.thing != thing || known[id]?.missingSince != nil
     }
 
     /// Gives up what was missed for too long. Returns whether there was any.

@@ -19,8 +19,11 @@ package struct KubernetesRules: Sendable {
     /// Annotations of a pod whose names begin so are metadata, beside those without a domain (`team`), which
     /// Kubernetes leaves to its users. With `Tags.labels` all are.
     package var annotations: [String]
+    /// The DNS TTL of the instances, in seconds.
+    package var dnsTTL: UInt32
 
-    package init(tags: Tags = .merged, annotations: [String] = []) {
+    package init(tags: Tags = .merged, annotations: [String] = [], dnsTTL: UInt32 = CatalogItem.defaultDNSTTL) {
+        self.dnsTTL = dnsTTL
         self.tags = tags
         self.annotations = annotations
     }
@@ -134,7 +137,7 @@ package struct KubernetesRules: Sendable {
                 CatalogItem(
                     service: service.name, id: id, endpointType: offer.type,
                     endpoint: HostPort.text(place.address, place.port), tags: pod?.tags ?? tags(ofPod: endpoint.pod),
-                    metadata: pod?.metadata, extra: extra))
+                    metadata: pod?.metadata, extra: extra, dnsTTL: dnsTTL))
         }
         // Two services may have the same pods, and an address may be in two namespaces.
         reading.mark = "-\(service.name).\(service.namespace)"

@@ -63,6 +63,10 @@ extension Resolver {
             guard let zone else { return outside(target, types: types, &lookup) }
             // Nobody knows what is in a file that cannot be read.
             guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
+            if mayBeInUnreadSource(folded, lookup) {
+                lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+                return Sections(end: .unanswered)
+            }
             return Sections(end: .denied(.nxDomain, zone: zone))
         }
         var sections = sections(at: place, owner: target, types: types, chain: chain + [folded], &lookup)

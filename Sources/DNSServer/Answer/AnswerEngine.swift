@@ -351,7 +351,7 @@ struct AnswerEngine: ~Copyable {
         let zones = zones
         let found = closest(in: zones.apexes, parsed, hash) { zones.mayHaveApex(ofLength: $0) }
         guard let (apex, apexOffset) = found else { return .outside }
-        guard view.isFilled else { return .unsure }
+        guard view.isComplete else { return .unsure }
         let zone = Int(apex.number)
         if apexOffset == 0 || zones.hasNames(zone) {
             guard let (encloser, offset) = closest(in: zones.names(zone), parsed, hash) else { return .unsure }

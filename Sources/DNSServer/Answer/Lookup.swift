@@ -67,6 +67,8 @@ struct Lookup {
     var steps = 0
     /// Whether the registry is filled, and somebody vouches for what it holds.
     var knowsRegistry = true
+    /// Whether a source of the default namespace had yet to be loaded when the lookup began.
+    var awaitsSource = false
     /// What the forwarders must be asked first.
     var missing: Set<ExternalQuestion> = []
     /// The answer depends on other names than the question's ancestors would tell.

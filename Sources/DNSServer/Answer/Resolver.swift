@@ -45,6 +45,12 @@ struct Resolver {
         zone(of: name).flatMap { zones.zones[$0]?.authority.isDomain } ?? false
     }
 
+    /// Whether a missing name may belong to a source that has not been loaded yet.
+    func mayBeInUnreadSource(_ name: [UInt8], _ lookup: Lookup) -> Bool {
+        guard lookup.awaitsSource, let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
+        return zone.authority.isConsul || zone.authority.isDomain && domains.owner(of: name) == Domains.defaultTenant
+    }
+
     /// Whether a denial may be wrong: the file of the zone cannot be read, and no registration has the name. Of one
     /// that registrations have, clients must hear which types are not there.
     func isInDoubt(_ resolution: Resolution, _ lookup: inout Lookup) -> Bool {

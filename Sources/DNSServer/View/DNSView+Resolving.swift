@@ -36,6 +36,7 @@ extension DNSView {
             }
             // False: it is not filled yet, or nobody vouches for it.
             lookup.knowsRegistry = base.hasContent && isVouchedFor(now: now)
+            lookup.awaitsSource = awaitsSource
             let resolver = self.resolver(base, &lookup)
             if !lookup.knowsRegistry, resolver.isOfRegistry(question) { return .failure(.notReady) }
             let resolution = resolver.resolve(&lookup)
@@ -46,6 +47,7 @@ extension DNSView {
             }
             if resolver.isInDoubt(resolution, &lookup) { return .failure(.invalidData) }
             switch resolution {
+            case .nxdomain where resolver.mayBeInUnreadSource(question, lookup): return .failure(.notReady)
             case .nxdomain(let zone): return .nxdomain(zone: zone)
             case .forward: return .forward
             case .external(let missing): return .external(missing)

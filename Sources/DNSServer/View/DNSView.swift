@@ -29,6 +29,9 @@ package final class DNSView: RegistryObserver, Sendable {
     private let changes = Atomic<UInt64>(0)
     private let zonesAddress: Atomic<UInt>
     private let filled = Atomic<Bool>(true)
+    private let sourcePending = Atomic<Bool>(false)
+    /// `filled` and not `sourcePending`, so that the fast path needs only one load.
+    private let complete = Atomic<Bool>(true)
     private let vouchedUntil = Atomic<Int64>(.max)
     /// Held by whoever replaces the zones.
     private let parts: Mutex<Parts>
@@ -262,7 +265,25 @@ package final class DNSView: RegistryObserver, Sendable {
     package func setHasContent(_ hasContent: Bool) {
         state.withLock { $0.hasContent = hasContent }
         filled.store(hasContent, ordering: .releasing)
+        updateComplete()
     }
+
+    /// Sets whether a source of the default namespace has yet to be loaded. While it has, missing names of that
+    /// namespace get SERVFAIL instead of NXDOMAIN, and existing names resolve as usual.
+    package func setAwaitsSource(_ awaitsSource: Bool) {
+        sourcePending.store(awaitsSource, ordering: .releasing)
+        updateComplete()
+    }
+
+    private func updateComplete() {
+        state.withLock { _ in complete.store(isFilled && !awaitsSource, ordering: .releasing) }
+    }
+
+    var awaitsSource: Bool { sourcePending.load(ordering: .acquiring) }
+
+    /// Whether a name that is missing from the view is known not to exist.
+    @inline(__always)
+    var isComplete: Bool { complete.load(ordering: .acquiring) }
 
     // MARK: readers
 

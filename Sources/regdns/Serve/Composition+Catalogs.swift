@@ -1,14 +1,16 @@
 import Basics
 import Catalogs
+import DNSServer
 import RegistryStore
 
 /// Sources of services that do not register themselves.
 extension Composition {
     func makeCatalogs(
-        _ registry: Registry, writer: any RegistryWriter, _ gossip: GossipService?
+        _ registry: Registry, writer: any RegistryWriter, _ gossip: GossipService?, _ view: DNSView
     ) throws(UserError) -> CatalogsPart? {
         let maker = SourceMaker(
-            settings: settings, logs: logs, clock: clock, registry: registry, writer: writer, gossip: gossip)
+            settings: settings, logs: logs, clock: clock, registry: registry, writer: writer, gossip: gossip,
+            view: view)
         return CatalogsPart(
             [
                 try maker.files(),
@@ -30,8 +32,11 @@ struct SourceMaker {
     let registry: Registry
     let writer: any RegistryWriter
     let gossip: GossipService?
+    let view: DNSView
 
-    func follow(_ source: some CatalogSource, _ rules: CatalogRules) -> CatalogFollower {
+    func follow(
+        _ source: some CatalogSource, _ rules: CatalogRules, initialLoad: InitialLoad? = nil
+    ) -> CatalogFollower {
         var rules = rules
         var members: @Sendable (Bool) -> [String] = { _ in [] }
         if case .shared(let name) = rules.scope {
@@ -42,11 +47,12 @@ struct SourceMaker {
                 // what one of them sees stays: with one name for all, who has the older list would undo what others
                 // wrote.
                 rules.scope = .node
+                rules.sharesStore = true
             }
         }
         return CatalogFollower(
             source, rules, registry: registry, writer: writer, time: .system(clock),
             isComplete: { [gossip] in gossip == nil || gossip?.notReady == nil }, members: members,
-            logger: logs.logger("catalogs"))
+            initialLoad: initialLoad, logger: logs.logger("catalogs"))
     }
 }

@@ -81,7 +81,7 @@ struct Composition: Sendable {
         let announcement = Announcement(parts, settings, manager, logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
-        let catalogs = try makeCatalogs(registry, writer: writer, gossip)
+        let catalogs = try makeCatalogs(registry, writer: writer, gossip, dns.view)
         let consul = ConsulPart(
             registry, writer: writer, settings, gossip, clock: clock, logger: logs.logger("consul"))
         let rate = QueryRate(dns)

@@ -1,3 +1,4 @@
+import Catalogs
 import Logging
 import Memberlist
 import RegistryStore
@@ -33,6 +34,24 @@ extension GossipService {
         let all = others + [(name: "\(node.name)", hasSource: hasSource)]
         let having = all.filter(\.hasSource)
         return (having.isEmpty ? all : having).map(\.name)
+    }
+
+    /// Lets the other nodes know, within a second, whether a shared source has been loaded once.
+    func advertise(source: String, isLoaded: Bool) {
+        ownTags.change { $0.loadedSources[GossipTags.short(source: source)] = isLoaded }
+    }
+
+    /// How far the other nodes are with the initial load of a shared source.
+    func peerLoadState(of source: String) -> InitialLoad.PeerState {
+        guard presence.phase == .here, let view else { return .unread }
+        let short = GossipTags.short(source: source)
+        let states = peers(view).map { peer -> InitialLoad.PeerState in
+            let hasSource = peer.tags.hasSource(short) == true
+            // Older releases report only whether they have listed the source.
+            if peer.tags.hasLoaded(short) ?? hasSource { return .loaded }
+            return hasSource ? .writing : .unread
+        }
+        return states.max() ?? .unread
     }
 
     var isReady: Bool { readiness.isReady && notReady == nil }

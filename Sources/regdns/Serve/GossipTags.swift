@@ -22,6 +22,8 @@ struct GossipTags: Hashable, Sendable {
     var revisionMark: UInt8 = 0
     /// Sources of registrations that nodes share, by their short names, and whether this node has them now.
     var sources: [String: Bool] = [:]
+    /// For the sources whose initial load is tracked: whether this node knows that it is complete.
+    var loadedSources: [String: Bool] = [:]
 
     /// The keys of a chain.
     mutating func take(_ chain: KeyChain) {
@@ -53,9 +55,9 @@ struct GossipTags: Hashable, Sendable {
         if let epoch { tags["e"] = "\(epoch)" }
         if revisionMark != 0 { tags["m"] = "\(revisionMark)" }
         if !keys.isEmpty { tags["k"] = keys.joined(separator: ",") }
-        if !sources.isEmpty {
-            let names = sources.sorted { $0.key < $1.key }.prefix(Self.sourcesMax)
-            tags["s"] = names.map { ($0.value ? "+" : "-") + $0.key }.joined(separator: ",")
+        for (tag, flags) in [("s", sources), ("sl", loadedSources)] where !flags.isEmpty {
+            let names = flags.sorted { $0.key < $1.key }.prefix(Self.sourcesMax)
+            tags[tag] = names.map { ($0.value ? "+" : "-") + $0.key }.joined(separator: ",")
         }
         return MemberTags.encode(tags)
     }
@@ -105,8 +107,11 @@ struct PeerTags: Sendable {
     /// Whether it takes revisions of other nodes for its own.
     var mistakesRevisions: Bool { isRegdns && revisionMark == .max && tags?[GossipTags.commonRevisionsTag] == nil }
     /// Whether it has a source that nodes share; nil where it does not follow it.
-    func hasSource(_ short: String) -> Bool? {
-        let marked = tags?["s"]?.split(separator: ",").first { $0.dropFirst() == short }
+    func hasSource(_ short: String) -> Bool? { flag(of: short, in: "s") }
+    /// Whether it knows that the source has been loaded once; nil if it does not report that.
+    func hasLoaded(_ short: String) -> Bool? { flag(of: short, in: "sl") }
+    private func flag(of short: String, in tag: String) -> Bool? {
+        let marked = tags?[tag]?.split(separator: ",").first { $0.dropFirst() == short }
         return marked.map { $0.first == "+" }
     }
     var keys: [String] { tags?["k"]?.split(separator: ",").map(String.init) ?? [] }

@@ -1,9 +1,26 @@
+import Catalogs
+
 enum CatalogSettings: SettingSection {
     static let title = "Catalogs: services that do not register themselves"
 
     static let files = Setting(
         "catalog-files", "DIR", .path, variables: [DropInVariable("A8_FS_CATALOG")],
         help: "Folder of registrations in files, NAMESPACE.json or .yaml; followed as they change.")
+
+    /// Declares the setting for the DNS TTL of a source's instances.
+    static func dnsTTL(_ name: String, help: String) -> Setting<Int> {
+        Setting(name, "SECONDS", .seconds, default: "\(CatalogItem.defaultDNSTTL)", help: help)
+    }
+
+    /// The value of such a setting. 0 is rejected, because an instance with a TTL of 0 has no TTL of its own.
+    static func dnsTTL(_ setting: Setting<Int>, _ values: SettingValues) throws(UserError) -> UInt32 {
+        guard let seconds = values.value(setting) else { return CatalogItem.defaultDNSTTL }
+        guard seconds > 0 else {
+            throw UserError(
+                what: values.place(setting.spec.name), why: "0 is not a valid TTL", remedy: "use 1 second or more")
+        }
+        return UInt32(clamping: seconds)
+    }
 
     /// What a setting says. The first release took `off` and `false` for all of these texts, and nothing else.
     static func text(_ setting: Setting<String>, _ values: SettingValues) -> String? {

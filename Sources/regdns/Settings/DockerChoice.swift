@@ -28,6 +28,8 @@ enum DockerSettings {
     static let renewal = Setting(
         "catalog-docker-ttl-refresh", "SECONDS", .seconds, note: "a third of it",
         help: "How often they are renewed.")
+    static let dnsTTL = CatalogSettings.dnsTTL(
+        "catalog-docker-dns-ttl", help: "How long DNS responses with containers may be cached.")
     static let relist = Setting(
         "catalog-docker-resync", "SECONDS", .seconds, default: "600", help: "How often everything is listed again.")
     static let cleanup = Setting(
@@ -46,7 +48,7 @@ enum DockerSettings {
     static let others = [
         authority.spec, certificate.spec, key.spec, address.spec, isInternal.spec, isExplicit.spec, addressLabel.spec,
         tags.spec, lease.spec, renewal.spec, relist.spec, cleanup.spec, deregister.spec, hostName.spec,
-        hostAddress.spec,
+        hostAddress.spec, dnsTTL.spec,
     ]
 }
 
@@ -99,6 +101,7 @@ struct DockerChoice: Sendable {
         rules.isInternal = values.value(DockerSettings.isInternal) ?? false
         rules.isExplicit = values.value(DockerSettings.isExplicit) ?? false
         rules.addressLabel = CatalogSettings.text(DockerSettings.addressLabel, values)
+        rules.dnsTTL = try CatalogSettings.dnsTTL(DockerSettings.dnsTTL, values)
         containers = rules
         do throws(TagTemplate.Problem) {
             tags = try TagTemplate(CatalogSettings.text(DockerSettings.tags, values) ?? "")

@@ -21,11 +21,13 @@ enum KubernetesSettings {
     static let annotations = Setting(
         "catalog-kubernetes-annotations", "PREFIX", .text, note: "those without a domain", list: true,
         help: "Further annotations of pods that become metadata.")
+    static let dnsTTL = CatalogSettings.dnsTTL(
+        "catalog-kubernetes-dns-ttl", help: "How long DNS responses with pods may be cached.")
 
     static let all = [server.spec] + others
     /// Those that say nothing without a server.
     static let others = [
-        token.spec, authority.spec, namespaces.spec, tags.spec, annotations.spec,
+        token.spec, authority.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
     ]
 }
 
@@ -62,7 +64,8 @@ struct KubernetesChoice: Sendable {
         let tags = values.value(KubernetesSettings.tags).flatMap(KubernetesRules.Tags.init)
         rules = KubernetesRules(
             tags: tags ?? (isAmalgam8 ? .version : .merged),
-            annotations: Self.texts(KubernetesSettings.annotations, values))
+            annotations: Self.texts(KubernetesSettings.annotations, values),
+            dnsTTL: try CatalogSettings.dnsTTL(KubernetesSettings.dnsTTL, values))
         scope = SHA256.hex(try access.identity() + Array(namespaces.joined(separator: ",").utf8), digits: 8)
     }
 

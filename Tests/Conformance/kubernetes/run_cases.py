@@ -12,10 +12,14 @@ import json
 import os
 import shutil
 import ssl
+import subprocess
 import sys
 import tempfile
 import time
 
+import dns.message
+import dns.query
+import dns.rcode
 from api_server import ApiServer, here, recorded
 
 sys.path[1:1] = [os.path.join(here, "..", "docker"), os.path.join(here, "..", "..", "Released")]
@@ -248,6 +252,43 @@ def play_rights():
     end(server, api)
 
 
+def query(server, name):
+    """The response code and the TTLs of the answer."""
+    host, port = server.fields["dns"].rsplit(":", 1)
+    response = dns.query.udp(dns.message.make_query(f"{name}.skydns.local", "A"), host, port=int(port), timeout=10)
+    return dns.rcode.to_text(response.rcode()), [records.ttl for records in response.answer]
+
+
+def play_unread():
+    """A cluster of two nodes, of which the first is never allowed to read."""
+    api = ApiServer().start()
+    gossip = ["--gossip", "127.0.0.1:0", "--gossip-profile", "fast"]
+    denied = serve(api.url, *gossip, token=None)
+    denied.put("/v1/agent/service/register", {"Name": "db", "Address": "10.0.0.1", "Port": 80})
+    check("missing names are SERVFAIL before the first list", query(denied, "cart.shop")[0] == "SERVFAIL")
+    check("existing names resolve", query(denied, "db")[0] == "NOERROR")
+    status = subprocess.run([options.regdns, "status", "--server", denied.fields["http"]], capture_output=True,
+                            text=True, timeout=20, check=False).stdout
+    check("status names the source", "catalog kubernetes" in status and "SERVFAIL" in status, status)
+
+    reader = subprocess.Popen(
+        [options.regdns, "serve", "--node", "reader", "--dns", "off", "--http", "127.0.0.1:0", "--etcd", "off",
+         "--forward", "off", *gossip, "--join", denied.fields["gossip"], "--catalog-kubernetes", api.url,
+         "--catalog-kubernetes-token-file", write("token", "admin")],
+        stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=denied.log)
+    try:
+        got = until(lambda: query(denied, "none.shop")[0], "NXDOMAIN", 30)
+        check("they are NXDOMAIN once another node has read the source", got == "NXDOMAIN", got)
+        got = until(lambda: query(denied, "cart.shop"), ("NOERROR", [5]))
+        check("pods have a TTL of 5 s", got == ("NOERROR", [5]), got)
+    finally:
+        reader.kill()
+        reader.wait()
+    denied.process.kill()
+    denied.stop()
+    api.stop()
+
+
 def play_tls():
     tls.make(work)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -314,7 +355,8 @@ def play_many():
 
 
 try:
-    for play in [play_recorded, play_slices, play_amalgam8, play_pages, play_trouble, play_rights, play_tls, play_many]:
+    for play in [play_recorded, play_slices, play_amalgam8, play_pages, play_trouble, play_rights, play_unread,
+                 play_tls, play_many]:
         print(f"-- {play.__name__}")
         play()
 finally:

@@ -62,7 +62,10 @@ struct CatalogsPart: Service, ServerPart {
         accounts.flatMap { source, account in
             let what = "catalog \(account.source)"
             let problem = account.problem.isEmpty ? [] : ["\(account.problem); what it brought stays as it is"]
-            return (problem + Self.shown(account.complaints)).map { OperationsDoor.Degradation(what: what, why: $0) }
+            let unread = account.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
+            return (problem + unread + Self.shown(account.complaints)).map {
+                OperationsDoor.Degradation(what: what, why: $0)
+            }
         }
     }
 

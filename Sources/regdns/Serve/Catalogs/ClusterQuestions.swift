@@ -80,6 +80,12 @@ struct ClusterQuestions: Sendable {
         }
     }
 
+    /// Whether the server responds to a discovery request in time.
+    func isReachable(within timeout: Duration) async -> Bool {
+        guard let request = try? makeRequest(ClusterResource.slicesGroup, accepting: Self.json) else { return false }
+        return await agent.responds(to: request, within: timeout)
+    }
+
     /// Whether the server lets us list these.
     func mayList(_ resource: ClusterResource) async throws -> Bool {
         do {
@@ -91,7 +97,11 @@ struct ClusterQuestions: Sendable {
     }
 
     /// All objects, page by page, and the version from which on a watch tells of changes; empty: nobody says.
-    func list(_ resource: ClusterResource) async throws -> (objects: [ClusterPicture.Object], version: String) {
+    ///
+    /// - Parameter onPage: called after each page.
+    func list(
+        _ resource: ClusterResource, onPage: () -> Void
+    ) async throws -> (objects: [ClusterPicture.Object], version: String) {
         var list = ClusterList(resource.kind, rules)
         var (version, next) = ("", "")
         repeat {
@@ -101,6 +111,7 @@ struct ClusterQuestions: Sendable {
                 while let piece = try await body.next() { try list.feed(Array(piece.readableBytesView)) }
             }
             let (pageVersion, following) = try list.endPage()
+            onPage()
             // Later pages are of the first one's version.
             if version.isEmpty { version = pageVersion }
             guard list.objects.count <= Self.objectsMax, following.isEmpty || following != next else {
@@ -153,12 +164,8 @@ struct ClusterQuestions: Sendable {
     /// Of pods nothing else is needed, and most of their text is something else. Who does not know the form sends all.
     private static func metadata(_ kind: String) -> String { "\(json);as=\(kind);g=meta.k8s.io;v=v1,\(json)" }
 
-    private func ask<Result>(
-        _ target: String, accepting: String, silence: Duration = .seconds(60),
-        _ take: (inout HTTPBody) async throws -> Result
-    ) async throws -> Result {
+    private func makeRequest(_ target: String, accepting: String) throws(CatalogFault) -> HTTPRequest {
         var request = HTTPRequest(.GET, server.prefix + target, headers: ["Accept": accepting])
-        request.waits.silence = silence
         do throws(UserError) {
             if let token = try access.token() {
                 request.credentials.add(name: "Authorization", value: "Bearer \(token)")
@@ -166,6 +173,15 @@ struct ClusterQuestions: Sendable {
         } catch {
             throw CatalogFault(error.place)
         }
+        return request
+    }
+
+    private func ask<Result>(
+        _ target: String, accepting: String, silence: Duration = .seconds(60),
+        _ take: (inout HTTPBody) async throws -> Result
+    ) async throws -> Result {
+        var request = try makeRequest(target, accepting: accepting)
+        request.waits.silence = silence
         do {
             return try await agent.stream(request) { head, body in
                 guard head.status == .ok else {

@@ -5,7 +5,9 @@ import Synchronization
 
 /// The services of a Consul elsewhere as a source of registrations, by questions that are answered when something has
 /// changed: one for the names of the services, and one for each service.
-final class ConsulCatalog: CatalogSource {
+final class ConsulCatalog: SharedCatalogSource {
+    typealias Thing = RememberedList<ConsulInstance>.Element
+
     fileprivate struct State: Sendable {
         var list = RememberedList<ConsulInstance>()
         /// Whether nobody could ask for a while.
@@ -24,7 +26,7 @@ final class ConsulCatalog: CatalogSource {
         self.clock = clock
     }
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<ConsulInstance>) -> Void) async throws(CatalogFault) {
+    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         try await servers.follow { server throws(CatalogFault) in
             do throws(CatalogFault) {
                 try await ConsulSession(server, questionsMax: Self.questionsMax) { news in
@@ -39,12 +41,20 @@ final class ConsulCatalog: CatalogSource {
         }
     }
 
-    func read(_ thing: ConsulInstance) -> CatalogReading { CatalogReading(items: thing.item.map { [$0] } ?? []) }
+    func isReachable(within timeout: Duration) async -> Bool {
+        let isReachable = await servers.responds(to: "/v1/status/leader", within: timeout)
+        if !isReachable { state.withLock { $0.isBroken = true } }
+        return isReachable
+    }
+
+    func read(_ thing: Thing) -> CatalogReading {
+        thing.reading { instance in CatalogReading(items: instance.item.map { [$0] } ?? []) }
+    }
 }
 
 extension ConsulCatalog.State {
     /// Returns all things, or nil when they are the same as before.
-    fileprivate mutating func take(_ news: ConsulSession.News, now: Int64) -> [String: ConsulInstance]? {
+    fileprivate mutating func take(_ news: ConsulSession.News, now: Int64) -> [String: ConsulCatalog.Thing]? {
         func byID(_ instances: some Sequence<ConsulInstance>) -> [String: ConsulInstance] {
             Dictionary(instances.map { ($0.id, $0) }) { _, last in last }
         }

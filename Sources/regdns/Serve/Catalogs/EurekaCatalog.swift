@@ -7,7 +7,9 @@ import Synchronization
 
 /// The instances of a Eureka elsewhere as a source of registrations: all of them, then what changes, as Eureka's own
 /// clients read it.
-final class EurekaCatalog: CatalogSource {
+final class EurekaCatalog: SharedCatalogSource {
+    typealias Thing = RememberedList<ListedElsewhere>.Element
+
     private struct State: Sendable {
         var list = RememberedList<ListedElsewhere>()
         /// Whether nobody could ask for a while.
@@ -26,7 +28,7 @@ final class EurekaCatalog: CatalogSource {
         self.clock = clock
     }
 
-    func follow(_ tell: @escaping @Sendable (CatalogNews<ListedElsewhere>) -> Void) async throws(CatalogFault) {
+    func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         try await servers.follow { server throws(CatalogFault) in
             do throws(CatalogFault) {
                 var hasChanges = try await readAll(server, tell, isFirst: true)
@@ -44,31 +46,49 @@ final class EurekaCatalog: CatalogSource {
 
     /// Returns whether the server tells changes as well.
     private func readAll(
-        _ server: RegistryServers.Server, _ tell: (CatalogNews<ListedElsewhere>) -> Void, isFirst: Bool
+        _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void, isFirst: Bool
     ) async throws(CatalogFault) -> Bool {
         let reply = try await server.get("/apps", ["Accept": ApplicationList.accept])
         guard reply.status == 200 else { throw server.refusal(reply, "its applications") }
         let all = try Self.parse(reply, server)
         let list = Dictionary(all.instances.map { ($0.name, $0) }) { _, last in last }
         let now = clock.monotonicMilliseconds()
-        let (isChanged, things) = state.withLock { state in
+        let isChanged = state.withLock { state in
             // Where changes are told, what has gone is told there, and what is missing here may have been forgotten.
             let isDoubtful = all.hasChanges || state.isBroken || list.isEmpty
             state.isBroken = false
-            return (state.list.take(list, isDoubtful: isDoubtful, now: now), state.list.all)
+            return state.list.take(list, isDoubtful: isDoubtful, now: now)
         }
-        if isChanged || isFirst { tell(.all(things)) }
+        if isFirst, all.hasChanges { try await dropDeleted(server) }
+        if isChanged || isFirst { tell(.all(state.withLock { $0.list.all })) }
         return all.hasChanges
+    }
+
+    /// Drops the missing instances that the delta reports as deleted, so that a node that takes over does not retain
+    /// them until its next poll. The rest of the delta is ignored, because it may be older than the full list.
+    private func dropDeleted(_ server: RegistryServers.Server) async throws(CatalogFault) {
+        let missing = state.withLock { $0.list.missing }
+        guard !missing.isEmpty, let delta = try await readDelta(server) else { return }
+        state.withLock { state in
+            for change in delta.instances where change.isGone && missing.contains(change.name) {
+                _ = state.list.set(change.name, nil)
+            }
+        }
+    }
+
+    /// The recent changes; nil if the server does not provide them.
+    private func readDelta(_ server: RegistryServers.Server) async throws(CatalogFault) -> ApplicationList? {
+        let reply = try await server.get("/apps/delta", ["Accept": ApplicationList.accept])
+        guard reply.status == 200 else { return nil }
+        let delta = try Self.parse(reply, server)
+        return delta.hasChanges ? delta : nil
     }
 
     /// Returns whether all is known now that the server has.
     private func readChanges(
-        _ server: RegistryServers.Server, _ tell: (CatalogNews<ListedElsewhere>) -> Void
+        _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void
     ) async throws(CatalogFault) -> Bool {
-        let reply = try await server.get("/apps/delta", ["Accept": ApplicationList.accept])
-        guard reply.status == 200 else { return false }
-        let changes = try Self.parse(reply, server)
-        guard changes.hasChanges else { return false }
+        guard let changes = try await readDelta(server) else { return false }
         let now = clock.monotonicMilliseconds()
         let (isChanged, isWhole, things) = state.withLock { state in
             var isChanged = state.list.drop(now: now)
@@ -92,9 +112,16 @@ final class EurekaCatalog: CatalogSource {
         }
     }
 
-    func read(_ thing: ListedElsewhere) -> CatalogReading {
-        CatalogReading(
-            items: thing.registration.map { [CatalogItem(registration: $0)] } ?? [],
-            complaints: thing.problem.map { [$0] } ?? [])
+    /// Requests an application that does not exist, since Eureka's API has no cheaper request.
+    func isReachable(within timeout: Duration) async -> Bool {
+        await servers.responds(to: "/apps/REGDNS-PROBE", within: timeout)
+    }
+
+    func read(_ thing: Thing) -> CatalogReading {
+        thing.reading { instance in
+            CatalogReading(
+                items: instance.registration.map { [CatalogItem(registration: $0)] } ?? [],
+                complaints: instance.problem.map { [$0] } ?? [])
+        }
     }
 }

@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// Every kind of objects is listed once and then watched from the list's version on. After a break the watches go on
 /// where they were; all is listed again when the server has forgotten that, and when the follower asks for it.
-final class KubernetesCatalog: CatalogSource {
+final class KubernetesCatalog: SharedCatalogSource {
     typealias Thing = CatalogReading
 
     private struct State: Sendable {
@@ -25,6 +25,10 @@ final class KubernetesCatalog: CatalogSource {
     private let choice: KubernetesChoice
     private let clock: RegistryClock
     private let state: Mutex<State>
+    /// The client of the latest call of `follow`.
+    private let client = Mutex<ClusterQuestions?>(nil)
+    /// When the latest page of a list arrived, in monotonic milliseconds.
+    private let lastPageAt = Mutex<Int64?>(nil)
 
     /// A watch that ends earlier without any news is no use.
     private static let shortestWatch: Int64 = 1_000
@@ -41,10 +45,19 @@ final class KubernetesCatalog: CatalogSource {
 
     func read(_ thing: CatalogReading) -> CatalogReading { thing }
 
+    func isReachable(within timeout: Duration) async -> Bool {
+        await client.withLock { $0 }?.isReachable(within: timeout) ?? false
+    }
+
+    func discardCache() { state.withLock { $0.wantsList = true } }
+
+    var lastListProgress: Int64? { lastPageAt.withLock { $0 } }
+
     // MARK: Following
 
     func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         let questions = try ClusterQuestions(choice.access, choice.rules)
+        client.withLock { $0 = questions }
         do {
             try await prepare(questions)
             try await withThrowingTaskGroup { group in
@@ -138,7 +151,9 @@ final class KubernetesCatalog: CatalogSource {
         var attempts = 0
         while true {
             do {
-                let (objects, version) = try await questions.list(resource)
+                let (objects, version) = try await questions.list(resource) {
+                    lastPageAt.withLock { $0 = clock.monotonicMilliseconds() }
+                }
                 state.withLock { state in
                     state.picture.replace(resource.kind, in: resource.namespace, by: objects)
                     state.versions[resource] = version

@@ -17,15 +17,20 @@ final class RegistryServers: Sendable {
         func get(
             _ target: String, _ headers: HTTPHeaders = [:], wait: Duration = .zero
         ) async throws(CatalogFault) -> HTTPReply {
-            var request = HTTPRequest(.GET, prefix + target, headers: headers)
-            request.headers.add(name: "User-Agent", value: "regdns/\(Version.number)")
-            request.credentials = credentials
+            var request = makeRequest(target, headers)
             request.waits.answer = .seconds(30) + wait
             do throws(HTTPFailure) {
                 return try await agent.send(request)
             } catch {
                 throw CatalogFault("\(error.server) \(error.why)")
             }
+        }
+
+        fileprivate func makeRequest(_ target: String, _ headers: HTTPHeaders = [:]) -> HTTPRequest {
+            var request = HTTPRequest(.GET, prefix + target, headers: headers)
+            request.headers.add(name: "User-Agent", value: "regdns/\(Version.number)")
+            request.credentials = credentials
+            return request
         }
 
         /// - Parameter what: what it does not tell; goes on after its name.
@@ -78,6 +83,12 @@ final class RegistryServers: Sendable {
             }
         }
         throw CatalogFault(reasons.joined(separator: "; "))
+    }
+
+    /// Whether the server that is being followed responds to a GET request in time.
+    func responds(to target: String, within timeout: Duration) async -> Bool {
+        let server = servers[failures.load(ordering: .relaxed) % servers.count]
+        return await server.agent.responds(to: server.makeRequest(target), within: timeout)
     }
 
     /// Waits before the next question.

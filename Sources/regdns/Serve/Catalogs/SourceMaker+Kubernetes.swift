@@ -1,4 +1,5 @@
 import Catalogs
+import DNSServer
 
 extension SourceMaker {
     /// How long registrations stay when no node that follows the cluster runs any more.
@@ -10,7 +11,19 @@ extension SourceMaker {
             source: "kubernetes", node: settings.node, scope: .shared(kubernetes.scope), lease: Self.clusterLease)
         // Watches miss nothing; this finds what a fault of a server would hide.
         rules.relist = 3_600_000
-        return CatalogsPart.Source(
-            follower: follow(KubernetesCatalog(kubernetes, clock: clock), rules), place: kubernetes.access.description)
+        let follower = follow(
+            KubernetesCatalog(kubernetes, clock: clock), rules, initialLoad: beginInitialLoad(of: kubernetes.scope))
+        return CatalogsPart.Source(follower: follower, place: kubernetes.access.description)
+    }
+
+    /// Makes missing names of the default namespace SERVFAIL until some node has loaded the source.
+    private func beginInitialLoad(of source: String) -> InitialLoad {
+        let setLoaded: @Sendable (Bool) -> Void = { [view, gossip] isLoaded in
+            view.setAwaitsSource(!isLoaded)
+            gossip?.advertise(source: source, isLoaded: isLoaded)
+        }
+        setLoaded(false)
+        return InitialLoad(
+            peers: { [gossip] in gossip?.peerLoadState(of: source) ?? .unread }, onDone: { setLoaded(true) })
     }
 }
