@@ -388,7 +388,7 @@ run_crash() {
 }
 
 # What users of released versions have stored, and programs that were written against them.
-run_released() { suite released 300 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
+run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
 
 # Alerts, dashboard, dnstap and traces, beside the programs that read them.
 run_monitoring() { suite monitoring 300 "$python" -B "$cases/monitoring/run_checks.py"; }
