@@ -408,6 +408,7 @@ run_xdp() {
 run_lab() {
     local reason seconds=${LAB_SECONDS:-60} privileged=()
     suite 'lab: its judge' 120 "$python" -B "$cases/lab/judge_test.py"
+    suite 'lab: API judge' 60 "$python" -B "$cases/lab/api_judge_test.py"
     # Without root, a user namespace does where the system allows it.
     [ "$(id -u)" -eq 0 ] || privileged=(unshare --user --map-root-user)
     if ! reason=$("${privileged[@]}" "$python" -B "$cases/lab/run_lab.py" --check 2>&1); then
@@ -417,6 +418,8 @@ run_lab() {
     fi
     suite "lab (REGDNS_SEED=$seed)" $((2 * seconds + 180)) "${privileged[@]}" "$python" -B "$cases/lab/run_lab.py" \
         --regdns "$REGDNS" --nodes "${LAB_NODES:-3}" --seconds "$seconds" --lease "${LAB_LEASE:-4}" --seed "$seed"
+    suite "lab: every API (REGDNS_SEED=${REGDNS_SEED:-1})" 300 "${privileged[@]}" "$python" -B \
+        "$cases/lab/run_api_lab.py" --regdns "$REGDNS" --seed "${REGDNS_SEED:-1}"
 }
 
 # The dashboard, in Chromium and without scripts.

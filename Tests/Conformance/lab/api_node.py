@@ -1,0 +1,101 @@
+"""A regdns node in the lab with a data directory, and an HTTP client for it."""
+
+import http.client
+import os
+import shutil
+import socket
+import struct
+import subprocess
+import time
+from pathlib import Path
+
+from api_judge import NO_RESPONSE
+from api_resources import ETCD_PORT, HTTP_PORT, Request
+from netns_lab import enter
+
+GOSSIP_PORT = 7946
+TIMEOUT_SECONDS = 30
+
+
+class Node:
+    def __init__(self, lab, number, options, folder):
+        self.lab, self.number, self.options = lab, number, options
+        self.address = lab.address(number)
+        self.folder = Path(folder, f"n{number}")
+        self.folder.mkdir()
+        self.process = None
+
+    def start(self, *flags, days_ago=0):
+        """Starts the server with its wall clock set back by `days_ago`, and does not wait for it."""
+        clock = self.folder / "clock"
+        clock.write_bytes(struct.pack("q", -days_ago * 86_400 * 10**9))
+        peers = [f"{self.lab.address(other)}:{GOSSIP_PORT}" for other in self.lab.nodes if other != self.number]
+        settings = {
+            "node": f"n{self.number}",
+            "dns": f"{self.address}:53",
+            "http": f"{self.address}:{HTTP_PORT}",
+            "etcd": f"{self.address}:{ETCD_PORT}",
+            "forward": "off",
+            "data-dir": self.folder / "data",
+            "gossip": f"{self.address}:{GOSSIP_PORT}",
+            "gossip-key": self.options.key,
+            "gossip-profile": "fast",
+            "join": ",".join(peers),
+            "join-timeout": "1s",
+        }
+        command = [self.options.regdns, "serve", "--insecure", *flags]
+        command += [f"--{name}={value}" for name, value in settings.items()]
+        environment = {**os.environ, "LD_PRELOAD": self.options.wall_clock, "LAB_WALL_CLOCK": str(clock)}
+        with open(self.folder / "log", "a") as log:
+            self.process = self.lab.popen(
+                self.number, command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment
+            )
+
+    def stop(self):
+        self.process.terminate()
+        status = self.process.wait(TIMEOUT_SECONDS)
+        if status != 0:
+            raise SystemExit(f"n{self.number} exited with status {status} on SIGTERM; see {self.folder}")
+
+    def erase_data(self):
+        shutil.rmtree(self.folder / "data")
+
+    def send(self, request):
+        """Returns the status and the body. The request starts in the node's namespace, so link faults spare it."""
+        if self.process.poll() is not None:
+            raise SystemExit(f"n{self.number} exited with status {self.process.returncode}; see {self.folder}")
+        connection = http.client.HTTPConnection(self.address, request.port)
+        connection.sock = self.new_socket()
+        headers = {"Accept": "application/json", "Content-Type": request.content_type}
+        try:
+            connection.sock.connect((self.address, request.port))
+            connection.request(request.method, request.path, request.body, headers)
+            response = connection.getresponse()
+            return response.status, response.read()
+        except (OSError, http.client.HTTPException):
+            return NO_RESPONSE, b""
+        finally:
+            connection.close()
+
+    def new_socket(self):
+        with open("/proc/self/ns/net") as own_namespace:
+            enter(self.lab.namespaces[self.number])
+            try:
+                result = socket.socket()
+            finally:
+                enter(own_namespace.fileno())
+        result.settimeout(TIMEOUT_SECONDS)
+        return result
+
+    def is_listening(self):
+        return self.send(Request("GET", "/readyz"))[0] != NO_RESPONSE
+
+    def is_ready(self):
+        return self.send(Request("GET", "/readyz"))[0] == 200
+
+    def wait_until(self, condition):
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while not condition():
+            if time.monotonic() > deadline:
+                raise SystemExit(f"n{self.number}: timed out waiting for {condition.__name__}; see {self.folder}")
+            time.sleep(0.05)
