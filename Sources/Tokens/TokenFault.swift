@@ -15,6 +15,8 @@ package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
     case expired(Double)
     case notYetValid(Double)
     case claim(String, expected: String)
+    /// The claim is missing, or holds none of the accepted values.
+    case unexpectedClaim(String, found: [String], accepted: [String])
 
     /// Whether it may be a token of another kind.
     package var isOfAnotherKind: Bool {
@@ -33,7 +35,14 @@ package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
         case .expired(let seconds): "it ended \(Self.text(seconds)) ago"
         case .notYetValid(let seconds): "it is valid in \(Self.text(seconds)) only"
         case .claim(let name, let expected): "its claim \(name) is not \(expected)"
+        case .unexpectedClaim(let name, let found, let accepted):
+            "its claim \(name) is \(Self.summary(found)); expected "
+                + accepted.map { "\"\($0)\"" }.joined(separator: " or ")
         }
+    }
+
+    private static func summary(_ values: [String]) -> String {
+        values.isEmpty ? "missing" : values.prefix(3).map(quoted).joined(separator: ", ")
     }
 
     private static func text(_ seconds: Double) -> String {

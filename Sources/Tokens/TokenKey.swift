@@ -42,12 +42,6 @@ package struct TokenKey: Sendable {
         }
     }
 
-    /// Whether issuer and server share it.
-    package var isShared: Bool {
-        if case .shared = material { return true }
-        return false
-    }
-
     /// How many octets a shared key has.
     package var sharedOctets: Int? {
         if case .shared(let secret) = material { return secret.count }

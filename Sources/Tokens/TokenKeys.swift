@@ -22,25 +22,26 @@ package struct TokenKeys: Sendable {
 
     /// Checks a token.
     ///
-    /// - Parameter now: seconds since 1970.
-    package func claims(of token: String, at now: Double) throws(TokenFault) -> Claims {
+    /// - Parameters:
+    ///   - now: seconds since 1970.
+    ///   - requirements: the issuer and audience that the token must name.
+    package func claims(
+        of token: String, at now: Double, requiring requirements: ClaimRequirements = ClaimRequirements()
+    ) throws(TokenFault) -> Claims {
         let token = try SignedToken(token)
-        let key = try signer(of: token)
-        // Amalgam8's issuers share a secret, and its registry looks at no date that is not a number.
-        let ignoresTexts = key.isShared
-        let end = try Self.date("exp", token.claims, ignoresTexts: ignoresTexts)
+        try verifySignature(of: token)
+        let end = try Self.date("exp", token.claims)
         if let end, now >= end { throw .expired(now - end) }
-        if let start = try Self.date("nbf", token.claims, ignoresTexts: ignoresTexts), now < start {
-            throw .notYetValid(start - now)
-        }
+        if let start = try Self.date("nbf", token.claims), now < start { throw .notYetValid(start - now) }
+        try requirements.check(token.claims)
         guard let namespace = token.claims["namespace"]?.stringValue, !namespace.isEmpty else {
             throw .claim("namespace", expected: "a text that is not empty")
         }
         return Claims(namespace: namespace, end: end)
     }
 
-    /// The key that has signed a token.
-    private func signer(of token: SignedToken) throws(TokenFault) -> TokenKey {
+    /// Throws unless one of the keys has signed the token.
+    private func verifySignature(of token: SignedToken) throws(TokenFault) {
         guard !token.hasExtensions else { throw .extensions }
         var candidates = keys
         if let id = token.keyID {
@@ -52,24 +53,17 @@ package struct TokenKeys: Sendable {
         candidates.removeAll { $0.algorithm != token.algorithm }
         if candidates.isEmpty { throw .algorithm(token.algorithm.map(TokenFault.quoted) ?? "which it does not name") }
         guard let signature = token.signature,
-            let key = candidates.first(where: { $0.isSignature(signature, of: token.message) })
+            candidates.contains(where: { $0.isSignature(signature, of: token.message) })
         else { throw .signature }
-        return key
     }
 
     /// A date among the claims, in seconds since 1970, with fractions (RFC 7519 §2).
-    private static func date(
-        _ name: String, _ claims: TokenObject, ignoresTexts: Bool
-    ) throws(TokenFault) -> Double? {
-        switch claims[name] {
-        case nil: return nil
-        case .number(let text)?:
-            guard let seconds = Double(text) else { throw .claim(name, expected: "a number of seconds") }
-            return seconds
-        case _?:
-            if ignoresTexts { return nil }
+    private static func date(_ name: String, _ claims: TokenObject) throws(TokenFault) -> Double? {
+        guard let value = claims[name] else { return nil }
+        guard case .number(let text) = value, let seconds = Double(text) else {
             throw .claim(name, expected: "a number of seconds")
         }
+        return seconds
     }
 }
 

@@ -75,6 +75,18 @@ struct AccessControlTests {
         #expect(namespace(ours, token) == nil)
     }
 
+    @Test("A token without the configured issuer or audience is rejected", arguments: ["jwt-issuer", "jwt-audience"])
+    func requiredClaims(flag: String) async throws {
+        let flags = ["auth": ["jwt"], "jwt-secret-file": [try folder.write("secret", vectors.secret)]]
+        let strict = try control(flags.merging([flag: ["regdns"]]) { $1 })
+        let matching = try vectors.token("iss and aud")
+        #expect(namespace(strict, try vectors.token("HS256")) == nil)
+        #expect(namespace(strict, matching) == Namespace("team"))
+        await strict.reload()
+        #expect(namespace(strict, try vectors.token("HS256")) == nil)
+        #expect(throws: UserError.self) { try control(flags.merging([flag: [""]]) { $1 }) }
+    }
+
     @Test("Keys and the operators' token change with their files; a broken file leaves the old ones in use")
     func reload() async throws {
         let keys = try folder.write("keys", #require(vectors.files["es256"]))

@@ -33,7 +33,8 @@ struct SettingValuesTests {
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients
-            namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file operator-token-file users-file
+            namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file jwt-audience jwt-issuer
+            operator-token-file users-file
             tls-cert tls-key tls-client-ca require-https
             catalog-docker catalog-docker-ca catalog-docker-cert catalog-docker-key
             catalog-docker-ip catalog-docker-internal catalog-docker-explicit

@@ -79,11 +79,13 @@ for claim, value, fault in [
 for claim in 'exp', 'nbf':
     for value in '1', None, True, [1], {}:
         body = json.dumps({**GOOD, claim: value}).encode()
-        add(f'{claim} {value!r}, a secret', 'secret', jwt.api_jws.PyJWS().encode(body, SECRET), 'team')
+        add(f'{claim} {value!r}, a secret', 'secret', jwt.api_jws.PyJWS().encode(body, SECRET),
+            fault=f'claim {claim}')
         add(f'{claim} {value!r}, a public key', 'es256', jwt.api_jws.PyJWS().encode(body, private['es256'], 'ES256'),
             fault=f'claim {claim}')
 for value in 5, None, '', True, ['team'], {'a': 1}:
     add(f'namespace {value!r}', 'secret', made({'namespace': value}), fault='claim namespace')
+add('iss and aud', 'secret', made({**GOOD, 'iss': 'regdns', 'aud': ['other', 'regdns']}), 'team')
 add('no namespace', 'secret', made({'sub': 'team', 'Namespace': 'team'}), fault='claim namespace')
 for title, body in [
         ('a name twice', b'{"namespace":"a","namespace":"b"}'), ('a list', b'["namespace"]'), ('no JSON', b'{'),

@@ -25,7 +25,8 @@ final class AccessControl: ServerPart {
         self.logger = logger
         let tokens = try choice.tokens.map { files throws(UserError) in
             TokenAuthenticator(
-                try files.read(), takesPrefix: files.takesPrefix, clock: clock, logger: logger)
+                try files.read(), requirements: files.requirements, takesPrefix: files.takesPrefix, clock: clock,
+                logger: logger)
         }
         let operatorToken = try choice.operatorToken.map { file throws(UserError) in
             OperatorToken(try AccessChoice.operatorToken(file))

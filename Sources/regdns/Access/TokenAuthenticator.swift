@@ -16,13 +16,15 @@ final class TokenAuthenticator: Authenticator {
     }
 
     private let state: Mutex<State>
+    private let requirements: ClaimRequirements
     private let takesPrefix: Bool
     private let clock: RegistryClock
     private let warnings: WarningLimiter
     private let logger: Logger
 
     /// - Parameter takesPrefix: whether `jwt.` may stand in front of a token.
-    init(_ keys: TokenKeys, takesPrefix: Bool, clock: RegistryClock, logger: Logger) {
+    init(_ keys: TokenKeys, requirements: ClaimRequirements, takesPrefix: Bool, clock: RegistryClock, logger: Logger) {
+        self.requirements = requirements
         self.takesPrefix = takesPrefix
         state = Mutex(State(keys: keys))
         self.clock = clock
@@ -61,7 +63,7 @@ final class TokenAuthenticator: Authenticator {
         if let known { return .namespace(known) }
         do throws(TokenFault) {
             // Outside of the lock: other requests go on meanwhile.
-            let claims = try keys.claims(of: token, at: now)
+            let claims = try keys.claims(of: token, at: now, requiring: requirements)
             let namespace = Namespace(claims.namespace)
             state.withLock { state in
                 if state.generation == generation { state.memory.keep(namespace, until: claims.end, of: hash) }

@@ -58,6 +58,8 @@ struct AccessChoice: Sendable {
         if !modes.contains("jwt") {
             isIdle(AccessSettings.jwtSecretFile, "not jwt")
             isIdle(AccessSettings.jwtKeyFile, "not jwt")
+            isIdle(AccessSettings.jwtAudience, "not jwt")
+            isIdle(AccessSettings.jwtIssuer, "not jwt")
         }
         if modes == ["none"] {
             isIdle(AccessSettings.operatorTokenFile, "none")
@@ -127,6 +129,7 @@ struct TokenFiles: Sendable {
     private let keys: CertificateFiles.File?
     /// Whether tokens may be written `jwt.TOKEN`, as Amalgam8's manual has them: for those who bring its variable.
     let takesPrefix: Bool
+    let requirements: ClaimRequirements
 
     private static let bytesMax = 1 << 20
 
@@ -134,6 +137,8 @@ struct TokenFiles: Sendable {
         secret = SecretFile(AccessSettings.jwtSecretFile, values)
         keys = CertificateFiles.File(AccessSettings.jwtKeyFile, values)
         takesPrefix = values.isForeign(AccessSettings.jwtSecretFile.spec)
+        requirements = ClaimRequirements(
+            issuer: values.value(AccessSettings.jwtIssuer), audiences: values.list(AccessSettings.jwtAudience))
         guard secret != nil || keys != nil else {
             throw UserError(
                 what: values.place("auth") + " jwt", why: "there is no key that tokens could be checked with",

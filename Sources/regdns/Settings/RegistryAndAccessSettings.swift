@@ -45,6 +45,11 @@ enum AccessSettings: SettingSection {
         help: "Secret that tokens are signed with (HS256).")
     static let jwtKeyFile = Setting(
         "jwt-key-file", "FILE", .path, help: "Public keys that tokens are signed by (PEM or JWKS).")
+    static let jwtAudience = Setting(
+        "jwt-audience", "AUDIENCE", .claimValue, note: "not checked", list: true,
+        help: "Accept only tokens whose aud claim names one of these audiences.")
+    static let jwtIssuer = Setting(
+        "jwt-issuer", "ISSUER", .claimValue, note: "not checked", help: "Accept only tokens with this iss claim.")
     static let operatorTokenFile = Setting(
         "operator-token-file", "FILE", .path, note: "on this machine none is needed",
         help: "Token for what concerns all namespaces, where --auth is not none.")
@@ -56,8 +61,8 @@ enum AccessSettings: SettingSection {
         help: "Allow HTTP without authentication beyond loopback, and gossip without a key on public addresses.")
 
     static let settings = [
-        auth.spec, jwtSecretFile.spec, jwtKeyFile.spec, operatorTokenFile.spec, usersFile.spec,
-        insecure.spec,
+        auth.spec, jwtSecretFile.spec, jwtKeyFile.spec, jwtAudience.spec, jwtIssuer.spec, operatorTokenFile.spec,
+        usersFile.spec, insecure.spec,
     ]
 }
 

@@ -11,6 +11,9 @@ struct ValueForm<Value: Sendable>: Sendable {
 
 extension ValueForm where Value == String {
     static let text = ValueForm(noun: "a text", example: "any text") { $0 }
+    static let claimValue = ValueForm(noun: "a claim value", example: "the exact string that tokens carry") {
+        $0.isEmpty ? nil : $0
+    }
     static let path = ValueForm(noun: "a path", example: "the path of a file or folder") { $0.isEmpty ? nil : $0 }
     /// The kernel's names have at most 15 octets.
     static let interface = ValueForm(noun: "a network interface", example: "its name like eth0") { name in
