@@ -73,6 +73,9 @@ package enum MetricText {
             case "\\": out += "\\\\"
             case "\n": out += "\\n"
             case "\"" where quotes: out += "\\\""
+            case "\0"..."\u{1f}", "\u{7f}"..."\u{9f}":
+                // The format has no escape for control characters, so the value spells them out as the CLI's tables do.
+                out += "\\\\u{" + String(scalar.value, radix: 16) + "}"
             default: out.unicodeScalars.append(scalar)
             }
         }

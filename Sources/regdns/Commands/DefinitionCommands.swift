@@ -65,7 +65,7 @@ struct DefineCommand: AsyncParsableCommand {
 struct DescribeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "describe", abstract: "Show what a service is; exit status 1 when it is not defined.",
-        discussion: "As JSON it is what was given to 'regdns define', octet for octet.")
+        discussion: "JSON output is the exact text given to 'regdns define', with control characters escaped.")
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String
@@ -83,7 +83,9 @@ struct DescribeCommand: AsyncParsableCommand {
                     remedy: "'regdns define' puts another one in its place")
             }
             StandardStreams.print(DefinitionReport.table(definition).text(on: .standardOutput))
-        case .json: StandardStreams.output(text.last == UInt8(ascii: "\n") ? text : text + [UInt8(ascii: "\n")])
+        case .json:
+            let lineBreak = text.last == UInt8(ascii: "\n") ? [] : [UInt8(ascii: "\n")]
+            StandardStreams.output(TerminalSafeJSON.escaped(text) + lineBreak)
         }
     }
 }

@@ -36,7 +36,7 @@ struct ExportCommand: AsyncParsableCommand {
         do {
             var text = TransferEntry.Header.line + [UInt8(ascii: "\n")]
             try await RegistryDump(api, KeptServer(api, connections: 1), hasSources: sources).run { entry in
-                text += entry.line + [UInt8(ascii: "\n")]
+                text += TerminalSafeJSON.escaped(entry.line) + [UInt8(ascii: "\n")]
                 count += 1
                 progress.show("exporting: \(count) entries")
                 guard text.count >= Self.octetsAtOnce else { return }

@@ -42,7 +42,7 @@ struct KeysCommand: AsyncParsableCommand {
                 new: Self.keys("--new", new), old: Self.keys("--old", old), entry: try client.api(),
                 tell: { line in
                     progress.clear()
-                    if format == .table { StandardStreams.print(line) }
+                    if format == .table { StandardStreams.print(PlainText.oneLine(line)) }
                 })
             rotation.watch = { progress.show(always: true, $0) }
             let end = try await rotation.run()

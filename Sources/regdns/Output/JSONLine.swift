@@ -7,6 +7,6 @@ extension JSONValue {
 
     static func texts(_ texts: [String]) -> JSONValue { .array(texts.map(JSONValue.string)) }
 
-    /// The document as one line.
-    var line: String { String(decoding: serialized(), as: UTF8.self) }
+    /// The document as one line, with all control characters escaped.
+    var line: String { String(decoding: TerminalSafeJSON.escaped(serialized()), as: UTF8.self) }
 }
