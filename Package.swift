@@ -104,7 +104,12 @@ let package = Package(
         // Documents of XML as values.
         .target(name: "XML"),
         // Eureka's API, as Netflix's server and as Amalgam8's registry serve it.
-        .target(name: "Eureka", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore", "XML"]),
+        .target(
+            name: "Eureka",
+            dependencies: [
+                "JSON", "Basics", "HTTPServer", "RegistryStore", "XML",
+                .product(name: "DequeModule", package: "swift-collections"),
+            ]),
         // Consul's API: services with their checks, nodes, keys.
         .target(name: "Consul", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore"]),
         // Pages for people.

@@ -22,6 +22,9 @@ package struct EurekaDoor: Sendable {
         lists = EurekaLists(registry: registry, clock: clock)
     }
 
+    /// The metrics of the change log behind `apps/delta`.
+    package func metrics() -> [MetricFamily] { lists.deltaLog.metrics() }
+
     /// Where the routes of a dialect begin.
     private struct Mount {
         let prefix: String

@@ -71,28 +71,103 @@ struct DeltaTests {
         }
     }
 
-    @Test("marks are bounded, however often somebody asks")
-    func marks() {
-        let window = DeltaWindow(now: 0)
-        var revision: Int64 = 0
-        for now in stride(from: 0 as Int64, to: 3_600_000, by: 500) {
-            revision += 1
-            let start = window.start(revision: revision, now: now)
-            // A revision for each half second: the start is 180 to 190 seconds back.
-            if now > 200_000 { #expect((360...382).contains(revision - start), "\(now)") }
-        }
-        #expect(window.markCount <= 20)
+    /// The hash code and the number of instances in the default namespace's delta.
+    private func delta(_ bench: EurekaBench) async throws -> String {
+        let changes = try await bench.json("/eureka/apps/delta")
+        var client = Client()
+        client.read(changes, isWhole: false)
+        return (changes.at("applications.apps__hashcode")?.stringValue ?? "") + " with \(client.statuses.count)"
     }
 
-    @Test("who has missed too much is made to read the whole list")
-    func tooMuch() async throws {
+    private func put(_ value: String, at key: String, in namespace: Namespace, _ registry: Registry) throws {
+        try registry.apply([
+            .put(namespace: namespace, key: Array(key.utf8), value: .bytes(Array(value.utf8)), lease: .permanent)
+        ])
+    }
+
+    /// Changes one instance repeatedly.
+    private func churn(_ count: Int, in namespace: Namespace, _ registry: Registry) throws {
+        let key = registry.layout.primaryKey(service: "busy", id: "one")
+        for number in 0..<count {
+            let attributes = InstanceAttributes(
+                service: "busy", id: "one", tags: [], status: "UP", endpointType: "tcp", endpoint: "h:\(number)",
+                metadata: nil, extra: nil, origin: EurekaInstance.origin)
+            let registration = Registration(host: .ipv4(0x0a00_0001), port: 1, instance: attributes)
+            try registry.apply([
+                .put(namespace: namespace, key: key, value: .registration(registration), lease: .permanent)
+            ])
+        }
+    }
+
+    @Test("Other tenants, plain keys and compaction do not affect the delta, even if the store's history overflows")
+    func isolation() async throws {
         var limits = RegistryLimits()
-        limits.feedEvents = 4
+        limits.feedEvents = 16
         let bench = try EurekaBench(limits: limits)
-        for number in 0..<6 { try await bench.register("web", "i\(number)") }
+        try await bench.register("web", "i1")
+        try await bench.register("web", "i2")
+        var client = Client()
+        client.read(try await bench.json("/eureka/apps"), isWhole: true)
+        _ = await bench.ask(.delete, "/eureka/apps/WEB/i2")
+        try churn(DeltaLog.changesMax + 1, in: Namespace("other"), bench.registry)
+        for number in 0...DeltaLog.changesMax { try put("\(number)", at: "/counter", in: .default, bench.registry) }
+        try bench.registry.compact(through: bench.registry.revision)
         let changes = try await bench.json("/eureka/apps/delta")
-        #expect(changes.at("applications.application")?.arrayValue?.isEmpty == true)
-        #expect(changes.at("applications.apps__hashcode")?.stringValue == "INCOMPLETE_1_")
-        #expect(try await bench.json("/eureka/apps").at("applications.apps__hashcode")?.stringValue == "UP_6_")
+        client.read(changes, isWhole: false)
+        #expect(client.statuses == ["WEB/i1": "UP"])
+        #expect(changes.at("applications.apps__hashcode")?.stringValue == "UP_1_")
+    }
+
+    @Test("Large replaced values count towards the memory limit")
+    func memoryLimit() async throws {
+        let bench = try EurekaBench()
+        let padding = String(repeating: "x", count: 200_000)
+        for port in 1...(DeltaLog.bytesMax / padding.utf8.count + 2) {
+            let value = #"{"host":"10.0.0.1","port":\#(port),"padding":"\#(padding)"}"#
+            try put(value, at: "/skydns/local/skydns/busy/one", in: .default, bench.registry)
+        }
+        #expect(try await delta(bench) == "INCOMPLETE_1_ with 0")
+    }
+
+    @Test("A namespace over its limit gets an incomplete delta until the dropped changes leave the window")
+    func overflow() async throws {
+        let bench = try EurekaBench()
+        try churn(DeltaLog.changesMax + 1, in: .default, bench.registry)
+        bench.clock.advance(milliseconds: DeltaLog.windowMilliseconds - 1)
+        try await bench.register("web", "i1")
+        #expect(try await delta(bench) == "INCOMPLETE_1_ with 0")
+        bench.clock.advance(milliseconds: 1)
+        #expect(try await delta(bench) == "UP_2_ with 1")
+    }
+
+    @Test("The log starts with the store's history, and is incomplete for one window if that is compacted")
+    func initialHistory() throws {
+        let bench = try EurekaBench()
+        try churn(3, in: .default, bench.registry)
+        let complete = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        #expect(complete.changes(in: .default)?.count == 3)
+        try bench.registry.compact(through: bench.registry.revision)
+        let late = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        #expect(late.changes(in: .default) == nil)
+        bench.clock.advance(milliseconds: DeltaLog.windowMilliseconds)
+        #expect(late.changes(in: .default)?.isEmpty == true)
+    }
+
+    @Test("Listing an external store again makes the log incomplete")
+    func relisting() throws {
+        let bench = try EurekaBench()
+        let log = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        log.registryDidChange(ChangeBatch(revision: 7, changes: [], restarts: true))
+        #expect(log.changes(in: .default) == nil)
+    }
+
+    @Test("Metrics count retained and dropped changes, and idle namespaces are freed")
+    func metrics() throws {
+        let bench = try EurekaBench()
+        let log = DeltaLog(observing: bench.registry, clock: bench.clock.registryClock)
+        try churn(DeltaLog.changesMax + 2, in: Namespace("other"), bench.registry)
+        #expect(log.metrics().flatMap(\.samples).map(\.value) == [Double(DeltaLog.changesMax), 2])
+        bench.clock.advance(milliseconds: DeltaLog.windowMilliseconds)
+        #expect(log.metrics().flatMap(\.samples).map(\.value) == [0, 2])
     }
 }

@@ -35,7 +35,7 @@ struct TidyTests {
         ],
         "HTTPAdmin": ["JSON", "Basics", "HTTPServer", "RegistryStore", "FoundationEssentials", "Synchronization"],
         "XML": [],
-        "Eureka": ["JSON", "Basics", "HTTPServer", "RegistryStore", "XML", "Synchronization"],
+        "Eureka": ["JSON", "Basics", "HTTPServer", "RegistryStore", "XML", "DequeModule", "Synchronization"],
         "Consul": ["JSON", "Basics", "HTTPServer", "RegistryStore", "Synchronization"],
         "Dashboard": ["JSON", "Basics", "HTTPServer", "RegistryStore", "Synchronization"],
         "GRPC": [

@@ -15,20 +15,12 @@ struct DeltaList: Sendable {
         let id: String
     }
 
-    /// Changes that are told at most; who missed more reads the whole list.
-    static let changesMax = 4096
-
     private(set) var items: [ListedInstance] = []
 
-    /// Nil when the store does not know all changes any more, or when there are too many.
-    init?(after revision: Int64, in registry: Registry, _ namespace: Namespace) {
-        guard let batches = try? registry.news(after: revision, limit: Self.changesMax).batches,
-            batches.reduce(0, { $0 + $1.changes.count }) < Self.changesMax,
-            // The copy of an external store that was read anew does not know what has gone.
-            !batches.contains(where: \.restarts)
-        else { return nil }
+    /// - Parameter changes: the namespace's instance changes, oldest first.
+    init(_ changes: [Change], in registry: Registry, _ namespace: Namespace) {
         var places: [Name: Int] = [:]
-        for change in batches.lazy.flatMap(\.changes) where change.contentChanged && change.namespace == namespace {
+        for change in changes {
             for (entry, action) in [(change.previous, "MODIFIED"), (change.current, "ADDED")] {
                 guard let entry, let identity = entry.identity, let view = EurekaView(entry) else { continue }
                 let name = Name(service: identity.service, id: identity.id)

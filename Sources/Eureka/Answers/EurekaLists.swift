@@ -4,16 +4,14 @@ import RegistryStore
 /// Answers with applications and their instances.
 struct EurekaLists: Sendable {
     private let registry: Registry
-    private let clock: RegistryClock
-    private let window: DeltaWindow
+    let deltaLog: DeltaLog
 
     /// How many instances are written before short requests are let through.
     private static let pause = 256
 
     init(registry: Registry, clock: RegistryClock) {
         self.registry = registry
-        self.clock = clock
-        window = DeltaWindow(now: clock.monotonicMilliseconds())
+        deltaLog = DeltaLog(observing: registry, clock: clock)
     }
 
     /// The instances of an application under the name that it is shown by.
@@ -81,15 +79,14 @@ struct EurekaLists: Sendable {
 
     /// What has changed, with the hash code of what there is: a client that has another one reads the whole list.
     func changes(_ request: EurekaRequest) async -> HTTPAnswer {
-        let now = clock.monotonicMilliseconds()
         let revision = registry.revision
-        let start = window.start(revision: revision, now: now)
-        guard let list = DeltaList(after: start, in: registry, request.namespace) else {
+        guard let changes = deltaLog.changes(in: request.namespace) else {
             // No list has this hash code, so that every client reads the whole one.
             var answer = await self.answer(request, [], revision: revision, hash: "INCOMPLETE_1_")
             answer.headers[.errorDetail] = "more has changed than is told here; read apps"
             return answer
         }
+        let list = DeltaList(changes, in: registry, request.namespace)
         let hash = Self.hash(of: registry.instances(namespace: request.namespace))
         return await answer(request, list.items, revision: revision, hash: hash)
     }

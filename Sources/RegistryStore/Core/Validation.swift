@@ -68,7 +68,7 @@ extension Entry {
     private static let fixedCost = 600
 
     /// Estimated memory of the entry with its places in the indexes: for budgets, not exact.
-    var cost: Int {
+    package var cost: Int {
         var count = Self.fixedCost + key.count
         if let instance { count += instance.textBytes }
         guard let rare else { return count }

@@ -27,9 +27,10 @@ extension Composition {
         var routes = RouteTable<HTTPServer.Operation>()
         makeAmalgam8(registry, writer, dns.view, counters).addRoutes(to: &routes)
         DefinitionsDoor(registry: registry, writer: writer).addRoutes(to: &routes)
-        EurekaDoor(
-            registry: registry, writer: writer, leases: leases, manners: Amalgam8Manners(clock: clock), clock: clock
-        ).addRoutes(to: &routes)
+        let eureka = EurekaDoor(
+            registry: registry, writer: writer, leases: leases, manners: Amalgam8Manners(clock: clock), clock: clock)
+        parts.add(EurekaPart(api: eureka))
+        eureka.addRoutes(to: &routes)
         var ofConsul = RouteTable<HTTPServer.Operation>()
         consul.door.addRoutes(to: &ofConsul)
         for (method, pattern, operation) in ofConsul.routes {
