@@ -105,7 +105,12 @@ let package = Package(
         // Documents of XML as values.
         .target(name: "XML"),
         // Eureka's API, as Netflix's server and as Amalgam8's registry serve it.
-        .target(name: "Eureka", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore", "XML"]),
+        .target(
+            name: "Eureka",
+            dependencies: [
+                "JSON", "Basics", "HTTPServer", "RegistryStore", "XML",
+                .product(name: "DequeModule", package: "swift-collections"),
+            ]),
         // Consul's API: services with their checks, nodes, keys.
         .target(name: "Consul", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore"]),
         // Pages for people.
@@ -238,10 +243,14 @@ let package = Package(
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             path: "Tests/TestKit"),
-        // A cluster of membership cores in virtual time.
+        // A cluster of nodes in virtual time.
         .target(
             name: "Simulation",
-            dependencies: ["DNSWire", "Memberlist", "Basics", "RegdnsTestKit", "RegistryStore", "Replication"],
+            dependencies: [
+                "Basics", "Consul", "DNSWire", "EtcdAPI", "Eureka", "HTTPAdmin", "HTTPServer", "Memberlist",
+                "RegdnsTestKit", "RegistryStore", "Replication",
+                .product(name: "Logging", package: "swift-log"),
+            ],
             path: "Tests/Simulation"),
         .testTarget(name: "BasicsTests", dependencies: ["Basics"]),
         .testTarget(name: "JSONTests", dependencies: ["JSON", "RegdnsTestKit"]),
@@ -397,7 +406,7 @@ let package = Package(
             name: "RegdnsTests",
             dependencies: [
                 "JSON", "regdns", "Catalogs", "Consul", "Cryptography", "DNSClient", "DNSWire", "EtcdAPI", "EtcdStore",
-                "Eureka", "HTTPAdmin", "Dashboard",
+                "Eureka", "GRPC", "HTTPAdmin", "Dashboard",
                 "HTTPClient", "HTTPServer", "Memberlist", "Publishing", "RESP", "RegdnsTestKit", "RegistryStore",
                 "RegistryClient", "Replication",
                 "Tokens",

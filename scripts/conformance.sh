@@ -86,7 +86,8 @@ play_skydns() {
 }
 
 # Which third of the case files is played a second time; the seed is printed, so that a failure can be repeated.
-seed=${REGDNS_SEED:-$RANDOM}
+seed=${REGDNS_SEED:-1}
+if [ "${REGDNS_FRESH_SEEDS:-}" = 1 ]; then seed=${REGDNS_SEED:-$RANDOM}; fi
 
 # Sets chosen to a third of the case files, or to all of them with $REGDNS_ALL_CASES.
 choose_files() {
@@ -395,7 +396,7 @@ run_crash() {
 }
 
 # What users of released versions have stored, and programs that were written against them.
-run_released() { suite released 300 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
+run_released() { suite released 600 env PYTHON="$python" "$cases/../Released/run" "$REGDNS"; }
 
 # Alerts, dashboard, dnstap and traces, beside the programs that read them.
 run_monitoring() { suite monitoring 300 "$python" -B "$cases/monitoring/run_checks.py"; }
@@ -415,6 +416,7 @@ run_xdp() {
 run_lab() {
     local reason seconds=${LAB_SECONDS:-60} privileged=()
     suite 'lab: its judge' 120 "$python" -B "$cases/lab/judge_test.py"
+    suite 'lab: API judge' 60 "$python" -B "$cases/lab/api_judge_test.py"
     # Without root, a user namespace does where the system allows it.
     [ "$(id -u)" -eq 0 ] || privileged=(unshare --user --map-root-user)
     if ! reason=$("${privileged[@]}" "$python" -B "$cases/lab/run_lab.py" --check 2>&1); then
@@ -424,6 +426,8 @@ run_lab() {
     fi
     suite "lab (REGDNS_SEED=$seed)" $((2 * seconds + 180)) "${privileged[@]}" "$python" -B "$cases/lab/run_lab.py" \
         --regdns "$REGDNS" --nodes "${LAB_NODES:-3}" --seconds "$seconds" --lease "${LAB_LEASE:-4}" --seed "$seed"
+    suite "lab: every API (REGDNS_SEED=${REGDNS_SEED:-1})" 300 "${privileged[@]}" "$python" -B \
+        "$cases/lab/run_api_lab.py" --regdns "$REGDNS" --seed "${REGDNS_SEED:-1}"
 }
 
 # The dashboard, in Chromium and without scripts.

@@ -22,6 +22,9 @@ package struct EurekaDoor: Sendable {
         lists = EurekaLists(registry: registry, clock: clock)
     }
 
+    /// The metrics of the change log behind `apps/delta`.
+    package func metrics() -> [MetricFamily] { lists.deltaLog.metrics() }
+
     /// Where the routes of a dialect begin.
     private struct Mount {
         let prefix: String
@@ -116,7 +119,9 @@ package struct EurekaDoor: Sendable {
     }
 
     private func addNetflixRoutes(_ mount: Mount, to routes: inout RouteTable<Operation>) {
-        add(.get, "/apps/delta", "ListChanges", mount, to: &routes) { request in await lists.changes(request) }
+        add(.get, "/apps/delta", "ListChanges", mount, to: &routes) { request throws(APIError) in
+            try await lists.changes(request)
+        }
         add(.get, "/svips/{vip}", "ListSecureVIP", mount, isList: true, to: &routes) { request throws(APIError) in
             try await vip(request, isSecure: true)
         }

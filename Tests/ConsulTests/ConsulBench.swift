@@ -18,13 +18,14 @@ struct ConsulBench {
 
     init(
         authenticator: any Authenticator = OpenAuthenticator(), looksAtTokens: Bool = false,
-        waitingMax: Int = 100, writer: ((Registry) -> any RegistryWriter)? = nil
+        limits: RegistryLimits = RegistryLimits(), checkSigner: ConsulDoor.CheckSigner? = nil,
+        waitingMax: Int = 100, origin: UInt64 = 1, writer: ((Registry) -> any RegistryWriter)? = nil
     ) throws {
         let counters = HTTPCounters()
         let manners = Amalgam8Manners(clock: clock.registryClock)
         let registry = Registry(
-            layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
-            clock: clock.registryClock)
+            layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: origin,
+            limits: limits, clock: clock.registryClock)
         self.registry = registry
         var routes = RouteTable<HTTPServer.Operation>()
         Amalgam8Door(
@@ -34,8 +35,8 @@ struct ConsulBench {
         door = ConsulDoor(
             registry: registry, writer: writer?(registry) ?? registry,
             agent: ConsulAgent(node: "n1", address: "10.0.0.1", version: "1"), manners: manners,
-            looksAtTokens: looksAtTokens, waitingMax: waitingMax
-        ) { ["Far": 900, "mid": 20] }
+            looksAtTokens: looksAtTokens, waitingMax: waitingMax, checkSigner: checkSigner,
+            roundTrips: { ["Far": 900, "mid": 20] })
         door.addRoutes(to: &routes)
         router = Router(
             routes: routes, manners: manners, authenticator: authenticator, counters: counters,

@@ -33,20 +33,22 @@ struct SettingValuesTests {
             store-user store-password-file lease-default lease-min lease-max ttl min-ttl priority hostmaster local ndots
             path-prefix round-robin stubzones forward forward-policy allow-recursion cache-size cache-min-ttl
             cache-max-ttl serve-stale dnssec-key dnssec-denial rate-limit namespace-domain namespace-clients
-            namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file operator-token-file users-file
-            tls-cert tls-key tls-client-ca require-https
+            namespace-capacity namespace-rate auth jwt-secret-file jwt-key-file jwt-audience jwt-issuer
+            operator-token-file users-file
+            tls-cert tls-key tls-client-ca require-https cors allowed-hosts
             catalog-docker catalog-docker-ca catalog-docker-cert catalog-docker-key
             catalog-docker-ip catalog-docker-internal catalog-docker-explicit
             catalog-docker-use-ip-from-label catalog-docker-tags catalog-docker-ttl catalog-docker-ttl-refresh
             catalog-docker-resync catalog-docker-cleanup catalog-docker-deregister catalog-docker-hostname
             catalog-docker-host-address catalog-kubernetes catalog-kubernetes-token-file catalog-kubernetes-ca
             catalog-kubernetes-namespace catalog-kubernetes-tags catalog-kubernetes-annotations
+            catalog-kubernetes-dns-ttl catalog-docker-dns-ttl store-sentinel-user store-sentinel-password-file
             catalog-files catalog-ssdp
             catalog-eureka catalog-eureka-ca catalog-eureka-cert catalog-eureka-key catalog-eureka-interval
             catalog-consul catalog-consul-ca catalog-consul-cert catalog-consul-key catalog-consul-token-file
             catalog-ssdp-urns catalog-ssdp-search sync gossip-profile gossip-dialect consul-domain consul-datacenter
             trusted-proxies insecure log-level log-format lame-duck cluster-name min-peers allow-skew preservation
-            gossip-epoch etcd-advertise join-timeout cluster-size udp-size udp-size-local
+            gossip-epoch etcd-advertise etcd-compare join-timeout cluster-size udp-size udp-size-local
             query-log query-log-file zone metrics dnstap
             traces traces-ca traces-cert traces-key traces-service traces-sample
             """.split { $0 == " " || $0 == "\n" }.map(String.init)

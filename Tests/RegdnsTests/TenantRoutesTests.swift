@@ -45,6 +45,11 @@ struct TenantRoutesTests {
         "GET /api/v1/events": [Question(path: "/api/v1/events")],
         "GET /api/v1/skipped": [Question(path: "/api/v1/skipped")],
         "GET /api/v1/lookup": [Question(path: "/api/v1/lookup?name=web.skydns.local")],
+        "GET /api/v1/export": [Question(path: "/api/v1/export?sources=true")],
+        "POST /api/v1/import": [
+            Question(path: "/api/v1/import", body: #"{"instance":\#(registration)}"#),
+            Question(path: "/api/v1/import", body: #"{"key":"/skydns/local/skydns/web/x","value":"x"}"#),
+        ],
         "GET /api/v1/definitions": [Question(path: "/api/v1/definitions")],
         "GET /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web")],
         "PUT /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web", body: "{}")],
@@ -300,6 +305,30 @@ struct TenantRoutesTests {
                 "/", "/uptime", "/healthz", "/readyz", "/openapi.json", "/v1/{path...}", "/ui", "/ui/assets/{name}",
                 "/ui/sign-in",
                 "/ui/sign-out",
+            ])
+    }
+
+    @Test(
+        "A tenant cannot reach an operator path by spelling it differently",
+        arguments: [
+            "/v2/stats/self", "/v2/%73tats/self", "/v2/stats%2Fstore", "/v2/keys/../stats/self", "/v2/auth/roles",
+            "/v2/%61uth/users", "http://h/v2/%73tats/self",
+        ])
+    func operatorPathSpellings(path: String) async throws {
+        let world = try await World(others: "theirs", clock: VirtualClock())
+        #expect(await World.ask(world.router, .get, path, nil, token: "mine").status == .forbidden)
+        #expect(await World.ask(world.router, .get, path, nil, token: "operator").status.code < 400)
+    }
+
+    @Test("Only operational routes skip the router's check of the initial load")
+    func operationalRoutes() async throws {
+        let world = try await World(others: "theirs", clock: VirtualClock())
+        let exempt = world.routes.filter { $0.target.access == .tenant && !$0.target.needsState }.map(\.pattern)
+        #expect(
+            Set(exempt.filter { !$0.hasPrefix("/api/v1/cluster/") }) == [
+                "/api/v1/status", "/api/v1/sources", "/api/v1/lookup", "/ui/cluster", "/ui/sources",
+                // The etcd handler makes the check itself.
+                "/v2", "/v2/{path...}", "/version", "/health",
             ])
     }
 

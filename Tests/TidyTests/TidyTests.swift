@@ -34,7 +34,7 @@ struct TidyTests {
         ],
         "HTTPAdmin": ["JSON", "Basics", "HTTPServer", "RegistryStore", "FoundationEssentials", "Synchronization"],
         "XML": [],
-        "Eureka": ["JSON", "Basics", "HTTPServer", "RegistryStore", "XML", "Synchronization"],
+        "Eureka": ["JSON", "Basics", "HTTPServer", "RegistryStore", "XML", "DequeModule", "Synchronization"],
         "Consul": ["JSON", "Basics", "HTTPServer", "RegistryStore", "Synchronization"],
         "Dashboard": ["JSON", "Basics", "HTTPServer", "RegistryStore", "Synchronization"],
         "GRPC": [
@@ -61,7 +61,7 @@ struct TidyTests {
         "Memberlist": ["Basics", "Cryptography", "Glibc"],
         "Replication": [
             "Cryptography", "DNSClient", "DNSWire", "Memberlist", "Basics", "RegistryStore", "DequeModule",
-            "FoundationEssentials", "Logging", "NIOCore", "NIOPosix", "Synchronization",
+            "FoundationEssentials", "Dispatch", "Logging", "NIOCore", "NIOPosix", "Synchronization",
         ],
         "YAML": ["CYAML"],
         "regdns": [

@@ -63,6 +63,10 @@ extension Resolver {
             guard let zone else { return outside(target, types: types, &lookup) }
             // Nobody knows what is in a file that cannot be read.
             guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
+            if mayBeInUnreadSource(folded, lookup) {
+                lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
+                return Sections(end: .unanswered)
+            }
             return Sections(end: .denied(.nxDomain, zone: zone))
         }
         var sections = sections(at: place, owner: target, types: types, chain: chain + [folded], &lookup)
@@ -156,6 +160,21 @@ extension Resolver {
         return .init(
             owner: owner, type: .cname, ttl: ttl(of: member), deadlineSlot: member.entry.deadlineSlot,
             data: .name(target))
+    }
+
+    /// The response to a CNAME query: the alias that an A query for the same name returns. As in SkyDNS, a plain etcd
+    /// key is an alias only at its own name.
+    ///
+    /// - Parameter depth: the label count of the name in the tree that was queried; nil for wildcards and other
+    ///   synthesized names.
+    func cnameSections(of members: [Member], owner: [UInt8], depth: Int?, _ lookup: inout Lookup) -> Sections {
+        let grouped = self.grouped(members, &lookup)
+        guard grouped.count == 1, let member = grouped.first,
+            member.registration.instance != nil || (members.count == 1 && member.depth == depth),
+            let alias = aliasRecord(of: member, owner: owner)
+        else { return Sections() }
+        lookup.notes?.use(member)
+        return Sections(answers: [alias])
     }
 
     /// Whether a registration is no alias that leads to nothing but this: SkyDNS has NODATA for hosts of its domain

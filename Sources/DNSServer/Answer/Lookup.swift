@@ -71,6 +71,8 @@ struct Lookup {
     var slowPriority: SlowQueryQueue.Priority?
     /// Whether the registry is filled, and somebody vouches for what it holds.
     var knowsRegistry = true
+    /// Whether a source of the default namespace had yet to be loaded when the lookup began.
+    var awaitsSource = false
     /// What the forwarders must be asked first.
     var missing: Set<ExternalQuestion> = []
     /// The answer depends on other names than the question's ancestors would tell.
@@ -79,6 +81,10 @@ struct Lookup {
     var validUntil = Int64.max
     /// Members were left out: the answer is honest about it (TC).
     var isPartial = false
+    /// False if the response is a sample of a set that has explicit SRV weights.
+    var scalesWeights = true
+    /// The priorities of the zone file's SRV records at the name being resolved; their weights count as explicit.
+    var zoneFilePriorities: Set<Int> = []
     /// Chains still followed: values that point at large directories of names must not multiply the work.
     var chainBudget = 1024
     /// Takes what the answer rests on, for who asks why; nil for questions of the DNS.

@@ -46,8 +46,9 @@ extension SoleRegistration {
         address = member.address
         port = member.port
         priority = UInt16(truncatingIfNeeded: defaults.priority(Int(member.priority)))
-        let weight = Resolver.weight(Int(member.weight))
-        self.weight = UInt16(truncatingIfNeeded: Resolver.share(of: weight, among: weight))
+        var weights = SRVWeights()
+        weights.add(Int(member.weight), isExplicit: member.hasExplicitWeight)
+        weight = weights.served(Int(member.weight))
         ttl = defaults.ttl(member.ttl, member.deadlineSlot)
         deadlineSlot = member.deadlineSlot
         self.nameLength = nameLength
@@ -61,7 +62,7 @@ extension ViewTree {
     func renewedAnswer(at index: Index, _ entry: Entry) -> AnswerBlock? {
         guard let name = self[index].published else { return nil }
         guard let before = name.soleAnswer, members(of: index) == 1,
-            let member = PlainMember(entry, at: index, isNear: true)
+            let member = PlainMember(entry, at: index)
         else {
             return nil
         }

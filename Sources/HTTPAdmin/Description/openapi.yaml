@@ -17,6 +17,7 @@ tags:
   - {name: services, description: 'What runs under which name'}
   - {name: lookup, description: 'What the DNS answers and why'}
   - {name: definitions, description: 'What a service is beside where it runs'}
+  - {name: transfer, description: 'Export and import everything in a namespace'}
   - {name: operations, description: 'Whether the server is alive, ready and well'}
   - {name: sources, description: 'Services that do not register themselves'}
   - {name: cluster, description: 'Members, keys and data of the cluster; without --gossip each call answers 409'}
@@ -26,6 +27,7 @@ security:
 
 x-any: &any
   '400': {$ref: '#/components/responses/Malformed'}
+  '403': {$ref: '#/components/responses/Rejected'}
   '408': {$ref: '#/components/responses/TooSlow'}
   '413': {$ref: '#/components/responses/TooLong'}
   '417': {$ref: '#/components/responses/Unexpected'}
@@ -350,6 +352,46 @@ paths:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
+  /api/v1/export:
+    get:
+      operationId: Export
+      tags: [transfer]
+      summary: Export all entries of the namespace
+      description: >-
+        Streams the lines that regdns export writes after its header. A complete response ends with the line
+        {"end":true}.
+      parameters:
+        - {name: sources, in: query, description: 'Whether to include the instances that sources discovered', schema: {type: string, enum: ['true', 'false']}}
+      responses:
+        <<: *tenant
+        '200': {description: 'One JSON object per line', content: {application/x-ndjson: {}}}
+  /api/v1/import:
+    post:
+      operationId: Import
+      tags: [transfer]
+      summary: Import one entry
+      description: >-
+        The body is one line of an export, of up to 10 MiB, for an instance, a key, a Consul node or a Consul session.
+        It replaces the entry of the same name.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: An entry
+              properties:
+                instance: {description: 'An instance, with its other fields in details'}
+                key: {description: 'A key, with its value in value or value_base64'}
+                consul_node: {description: 'A node of the Consul API'}
+                consul_session: {description: 'A session of the Consul API'}
+              example: {key: /config/color, value: blue}
+      responses:
+        <<: *tenant
+        '200': {$ref: '#/components/responses/Done'}
+        '403': {$ref: '#/components/responses/Full'}
+        '409': {$ref: '#/components/responses/Conflict'}
+        '410': {$ref: '#/components/responses/Gone'}
   /uptime:
     get:
       operationId: Uptime
@@ -725,8 +767,9 @@ components:
     HeadTooLong: {<<: *error, description: 'The head is longer than the server takes'}
     ContentType: {<<: *error, description: 'The body is not application/json in UTF-8'}
     Unauthorized: {<<: *error, description: 'The token is missing or refused'}
-    OperatorsOnly: {<<: *error, description: 'This is the operators'' where there are tenants'}
-    Full: {<<: *error, description: 'The namespace is full (--namespace-capacity)'}
+    Rejected: {<<: *error, description: 'The Origin (--cors) or Host (--allowed-hosts) is not allowed'}
+    OperatorsOnly: {<<: *error, description: 'The route is for operators, or the Origin or Host is not allowed'}
+    Full: {<<: *error, description: 'The namespace is full (--namespace-capacity), or the Origin or Host is not allowed'}
     NotFound: {<<: *error, description: 'Nothing has this name'}
     Conflict: {<<: *error, description: 'Another door or catalog has it, or it was changed at the same time'}
     NoCluster: {<<: *error, description: 'The node has no cluster, or the cluster refuses'}
@@ -735,7 +778,7 @@ components:
       <<: *error
       description: The namespace has made as many requests as it may (--namespace-rate)
       headers: {Retry-After: {required: true, description: 'Seconds', schema: {type: integer}}}
-    Unavailable: {<<: *error, description: 'The server hangs, is too busy, or its store takes no writes now'}
+    Unavailable: {<<: *error, description: 'The server is loading its initial state, hangs, is too busy, or its store accepts no writes'}
   schemas:
     Error:
       type: object

@@ -234,7 +234,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func readBody(_ context: ChannelHandlerContext) throws(RequestError) -> Bool {
         while let octets = try requests.nextOfBody() {
             guard case .read = request?.plan else { continue }
-            let bound = setup.limits.bodyBytes
+            let bound = setup.limits.bodyLimit(of: request?.call)
             guard body.count + octets.readableBytes <= bound else {
                 refuse(.bodyTooLong(bound: bound), of: request?.call, context: context)
                 return false
@@ -479,7 +479,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     @discardableResult
     private func refuse(_ fault: RequestFault, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(fault)
-        guard let answer = setup.responder.answer(to: fault, of: call) else {
+        guard let answer = setup.response(to: fault, of: call) else {
             close(context)
             return false
         }

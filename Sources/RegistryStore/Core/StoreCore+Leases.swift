@@ -59,6 +59,7 @@ extension StoreCore {
             if leases.slot(of: id) != nil { throw .leaseExists(id) }
         }
         if let keepingFailure { throw keepingFailure }
+        try checkLeaseShare(of: namespace, total: leases.count + 1)
         guard let slot = leases.allocate(id: id, shared: true, length: milliseconds, of: namespace) else {
             throw .limitExceeded(limit: "leases", value: leases.count + 1, bound: limits.maxLeases)
         }
@@ -81,7 +82,7 @@ extension StoreCore {
         guard let slot = leases.slot(of: id, in: namespace) else { throw .unknownLease(id) }
         if let keepingFailure { throw keepingFailure }
         var batch = beginBatch()
-        removeEntries(of: slot, &batch) { $0.next(.delete, over: $1.version.hlc, unix: now.unix) }
+        removeEntries(of: slot, &batch) { $0.next(.delete, over: $1.version.hlc, now: now) }
         batch.ended.append(slot)
         return commit(batch, now: now)
     }
@@ -113,7 +114,7 @@ extension StoreCore {
     /// Ends a lease and its entries, each by an expiry of the very version it has. Nil when nothing hung on the lease.
     mutating func expire(_ slot: UInt32, now: Moment) -> Outcome? {
         var batch = beginBatch()
-        removeEntries(of: slot, &batch) { $0.expiry(of: $1.version, unix: now.unix) }
+        removeEntries(of: slot, &batch) { $0.expiry(of: $1.version, now: now) }
         batch.ended.append(slot)
         let outcome = commit(batch, now: now)
         return outcome.batch == nil ? nil : outcome

@@ -42,12 +42,16 @@ extension StoreCore {
                 settle(&self, operation, current, &batch)
                 continue
             }
+            if overrule(operation, over: current, &batch, now: now) { continue }
             fresh.append(operation)
             if known == nil, new.hasRoom, gather(operation, in: index, &new, &batch, now: now) { continue }
             if let value = operation.value {
                 write(operation, value, over: current, in: index, &batch, now: now)
             } else if let current {
                 end(current, by: operation, in: index, &batch, now: now)
+            } else if operation.version.kind == .delete, operation.wasLeased {
+                // A peer's delete of an unseen key arrives in this form, and the same limit applies to it here.
+                tombstones.insertUnseen(index.namespace, operation.key, operation.version, at: now.monotonic)
             } else {
                 tombstones.insert(
                     index.namespace, operation.key, operation.version, at: now.monotonic,
@@ -61,6 +65,23 @@ extension StoreCore {
         outcome.refused = refused
         counters.remoteRefused += refused
         return outcome
+    }
+
+    /// Settles an operation that beats the key's version but is older than a write or delete that has no version for
+    /// this key yet. Returns false if there is no such write or delete.
+    private mutating func overrule(
+        _ operation: RemoteOperation, over current: Entry?, _ batch: inout Batch, now: Moment
+    ) -> Bool {
+        let written = current.flatMap { repeatedWrites.isEmpty ? nil : repeatedWrites.times[EntryKey($0)] }
+        if let time = selectorDeleteTime(of: operation, now: now), time > written ?? 0 {
+            delete(selected: operation, over: current, at: time, &batch, now: now)
+            return true
+        }
+        guard let current, let written, beats(operation, repeatedWriteAt: written, of: current, now: now) else {
+            return false
+        }
+        restamp(current, as: clock.stamp(.write, hlc: written), &batch)
+        return true
     }
 
     /// What has an origin of this process was made here, or is a lie.
@@ -105,19 +126,24 @@ extension StoreCore {
         }
         remove(entry, version: operation.version, in: index, &batch)
         bury(batch.changes.suffix(1), now: now)
-        // A granted lease that others have expired ends here with its last key: who keeps it up has to hear that
-        // nothing is left of it.
-        if operation.version.kind == .expiry, entry.lease != nil, leases.owner(entry.deadlineSlot).isEmpty,
-            leases.isShared(entry.deadlineSlot)
-        {
-            batch.ended.append(entry.deadlineSlot)
-        }
+        if operation.version.kind == .expiry { endGrantedLeaseIfEmpty(of: entry, &batch) }
+    }
+
+    /// Ends a granted lease whose last key was removed without the client's knowledge. The next keep-alive then fails,
+    /// and the client writes its keys again.
+    func endGrantedLeaseIfEmpty(of removed: Entry, _ batch: inout Batch) {
+        let slot = removed.deadlineSlot
+        if removed.lease != nil, leases.isShared(slot), leases.owner(slot).isEmpty { batch.ended.append(slot) }
     }
 
     private mutating func write(
         _ operation: RemoteOperation, _ value: PutValue, over previous: Entry?, in index: NamespaceIndex,
         _ batch: inout Batch, now: Moment
     ) {
+        if let previous, isRestamp(operation, of: previous) {
+            _ = hold(operation, of: previous, &batch, now: now)
+            return restamp(previous, as: operation.version, &batch)
+        }
         var draft = draft(of: value, key: operation.key, in: index)
         draft.shareTexts(in: index)
         let lease = hold(operation, of: previous, &batch, now: now)
@@ -224,7 +250,11 @@ extension StoreCore {
         if let slot = leases.slot(of: lease.id), leases.isShared(slot) == lease.isShared {
             // A lease of one entry cannot be shared by a second key, whatever a peer says. Its entry may have gone
             // within this batch, as when an expiry and its home's answer to that come together.
-            let isFree = lease.isShared || previous?.lease == lease.id || leases.owner(slot).isEmpty
+            // Two tenants may have been granted the same ID on different nodes; their keys never share the lease.
+            let isFree =
+                lease.isShared
+                ? leases.namespace(slot).isOfSameTenant(as: operation.namespace)
+                : previous?.lease == lease.id || leases.owner(slot).isEmpty
             guard isFree else { return (nil, LeaseDeadlines.none) }
             batch.ended.removeAll { $0 == slot }
             guard leases.takesHome(slot, of: version) else { return (lease.id, slot) }
@@ -243,14 +273,16 @@ extension StoreCore {
 }
 
 extension RegistryLimits {
+    /// Whether an operation of another node may have this key and namespace.
+    func accept(key: [UInt8], in namespace: Namespace) -> Bool {
+        !key.isEmpty && key.count <= maxKeyBytes && !namespace.text.utf8.contains(0)
+            && namespace.text.utf8.count <= maxNamespaceBytes
+    }
+
     /// Whether an operation of another node can be taken over.
     func accept(_ operation: RemoteOperation) -> Bool {
-        guard (operation.value != nil) == (operation.version.kind == .write), !operation.key.isEmpty else {
-            return false
-        }
-        guard operation.version.sequence > 0 else { return false }
-        guard operation.key.count <= maxKeyBytes, !operation.namespace.text.utf8.contains(0),
-            operation.namespace.text.utf8.count <= maxNamespaceBytes
+        guard (operation.value != nil) == (operation.version.kind == .write), operation.version.sequence > 0,
+            accept(key: operation.key, in: operation.namespace)
         else { return false }
         if let lease = operation.lease {
             guard lease.id.rawValue != 0, (0...maxLeaseMilliseconds).contains(lease.milliseconds),

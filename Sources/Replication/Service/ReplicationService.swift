@@ -16,7 +16,7 @@ package final class ReplicationService: GossipApplication {
     let sync: SyncStreams
     let inbox = MessageInbox()
     let claim = Mutex<NameClaim?>(nil)
-    private let vouch: @Sendable (Int64) -> Void
+    private let monitor: StallMonitor
     private let state: Mutex<State>
     private let pulls: AsyncStream<PullRequest>
     private let pullRequests: AsyncStream<PullRequest>.Continuation
@@ -31,6 +31,7 @@ package final class ReplicationService: GossipApplication {
         /// Whether the node has left the cluster: then it has no peers, whatever it still knows of members.
         var isAway = false
         var saidFenced = false
+        var loggedRejoin: Rejoin?
     }
 
     struct PullRequest: Sendable {
@@ -41,13 +42,13 @@ package final class ReplicationService: GossipApplication {
 
     /// Begins to replicate: from now on nobody else may end the registry's leases (`Registry.expireDue`).
     ///
-    /// - Parameter vouch: told until when, in monotonic milliseconds, what the registry holds may be answered; again
-    ///   with every tick while it is like that of the others, as far as this node can know.
+    /// - Parameter vouch: receives the deadline, in monotonic milliseconds, until which the DNS may serve the
+    ///   registry's content. The deadline is extended several times a second unless the process has stalled.
     package init(
         _ settings: ReplicatorSettings, registry: Registry, clock: RegistryClock, sync: SyncStreams, logger: Logger,
         vouch: @escaping @Sendable (Int64) -> Void = { _ in }
     ) {
-        self.vouch = vouch
+        monitor = StallMonitor(clock: clock, vouch: vouch)
         self.registry = registry
         self.clock = clock
         self.logger = logger
@@ -83,16 +84,21 @@ package final class ReplicationService: GossipApplication {
     }
 
     private func tick(_ node: GossipNode) async {
-        repeat {
-            step([.tick], node)
-            if let until = state.withLock({ $0.replicator.vouchedUntil }) { vouch(until) }
-        } while (try? await Task.sleep(for: Self.pause)) != nil
-        // What has stopped to replicate goes on answering until it ends.
-        vouch(.max)
+        await monitor.run {
+            repeat {
+                let start = clock.monotonicMilliseconds()
+                step([.tick], node)
+                monitor.ticked(at: start, isTrusted: state.withLock { $0.replicator.vouchedUntil != nil })
+            } while (try? await Task.sleep(for: Self.pause)) != nil
+        }
     }
 
     private func readMessages(_ node: GossipNode) async {
-        for await _ in inbox.arrivals { step(inbox.takeAll().map { .message($0) }, node) }
+        for await _ in inbox.arrivals {
+            step(inbox.takeAll().map { .message($0) }, node)
+            // The loop does not suspend while messages keep arriving.
+            await Task.yield()
+        }
     }
 
     /// Looks at the members whenever one comes, goes, or changes, and once a second in case an event was lost.
@@ -143,7 +149,9 @@ package final class ReplicationService: GossipApplication {
     private func step(_ events: [ReplicatorEvent], _ node: GossipNode) {
         guard !events.isEmpty else { return }
         let effects = state.withLock { state in
-            events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
+            // Under the lock, because waiting for the lock is not a stall either.
+            state.replicator.noteRunning(until: monitor.runningUntil)
+            return events.flatMap { state.replicator.step($0, now: clock.now, random: &state.random) }
         }
         perform(effects, node)
     }
@@ -159,6 +167,29 @@ package final class ReplicationService: GossipApplication {
         }
         if !messages.isEmpty { node.post(messages) }
         tellOfClock()
+        logRejoin()
+    }
+
+    private func logRejoin() {
+        let rejoin: Rejoin? = state.withLock { state in
+            guard state.replicator.lastRejoin != state.loggedRejoin else { return nil }
+            state.loggedRejoin = state.replicator.lastRejoin
+            return state.loggedRejoin
+        }
+        guard let rejoin else { return }
+        let metadata: Logger.Metadata = [
+            "hours": "\(rejoin.isolationMilliseconds / 3_600_000)", "entries": "\(rejoin.entries)",
+        ]
+        if rejoin.mayReviveEntries {
+            logger.warning(
+                """
+                this node has not synced for longer than deletes are remembered: it keeps every entry that no peer is \
+                known to have deleted, so check for deleted entries that have come back
+                """, metadata: metadata)
+        } else {
+            logger.notice(
+                "this node has not synced for a long time: comparing its entries with peers", metadata: metadata)
+        }
     }
 
     private func tellOfClock() {
@@ -196,12 +227,14 @@ package final class ReplicationService: GossipApplication {
         guard let address = state.withLock({ $0.addresses[request.peer] }) else {
             return .failed(reason: "it is gone")
         }
+        let isRejoining = state.withLock { $0.replicator.isRejoining }
         do throws(SyncFailure) {
             let report = try await sync.pull(from: address, isRepair: request.isRepair)
-            tell(report, of: request)
+            tell(report, of: request, isRejoining: isRejoining)
             switch report.state {
             case .complete: return .complete
-            case .void, .open: return .failed(reason: "a removal was forgotten meanwhile")
+            case .void, .open:
+                return .failed(reason: "a tombstone expired meanwhile, or entries could not be discarded")
             case .refused(let count): return .failed(reason: "\(count) of its operations find no room here")
             }
         } catch {
@@ -213,12 +246,14 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
-    private func tell(_ report: SyncReport, of request: PullRequest) {
+    private func tell(_ report: SyncReport, of request: PullRequest, isRejoining: Bool) {
         guard report.wasReset else { return }
         let metadata: Logger.Metadata = [
             "member": "\(request.peer)", "operations": "\(report.operations)", "dropped": "\(report.dropped)",
         ]
-        if request.isRepair {
+        if request.isRepair, isRejoining {
+            logger.info("compared all entries with a peer after a long time without a sync", metadata: metadata)
+        } else if request.isRepair {
             logger.error(
                 "a peer knew of the same operations and showed other entries: its content was taken over",
                 metadata: metadata)
@@ -262,7 +297,7 @@ package final class ReplicationService: GossipApplication {
                 preserves: replicator.keeper.preserves, preservation: replicator.keeper.preservation,
                 preservedLeases: registry.deadlines.preservedCount,
                 clock: replicator.clockVerdict, queued: replicator.queued, messagesDropped: inbox.dropped,
-                sync: sync.counters)
+                sync: sync.counters, lastRejoin: replicator.lastRejoin)
         }
     }
 }
@@ -288,4 +323,5 @@ package struct ReplicationStatus: Sendable {
     /// Messages that came faster than they could be looked at.
     package let messagesDropped: Int
     package let sync: SyncCounters
+    package var lastRejoin: Rejoin?
 }

@@ -16,7 +16,7 @@ extension Composition {
     func makeHTTP(
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
         _ gossip: GossipService?, _ access: AccessControl, _ consul: ConsulPart,
-        _ catalogs: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionWatch,
+        _ catalogs: CatalogsPart?, _ rate: QueryRate, _ revisions: RevisionWatch, _ guards: ListenerGuards,
         whenListening: @escaping @Sendable ([String]) -> Void
     ) -> HTTPPart {
         let (counters, inForce) = (httpCounters, inForce)
@@ -27,14 +27,19 @@ extension Composition {
         var routes = RouteTable<HTTPServer.Operation>()
         makeAmalgam8(registry, writer, dns.view, counters).addRoutes(to: &routes)
         DefinitionsDoor(registry: registry, writer: writer).addRoutes(to: &routes)
-        EurekaDoor(
-            registry: registry, writer: writer, leases: leases, manners: Amalgam8Manners(clock: clock), clock: clock
-        ).addRoutes(to: &routes)
+        let eureka = EurekaDoor(
+            registry: registry, writer: writer, leases: leases, manners: Amalgam8Manners(clock: clock), clock: clock)
+        parts.add(EurekaPart(api: eureka))
+        eureka.addRoutes(to: &routes)
         var ofConsul = RouteTable<HTTPServer.Operation>()
         consul.door.addRoutes(to: &ofConsul)
         for (method, pattern, operation) in ofConsul.routes {
             routes.add(method, pattern, catalogs?.hearing(operation, at: pattern) ?? operation)
         }
+        TransferAPI(
+            registry: registry, writer: writer, wide: etcd.own.wide, consul: consul.door, leases: leases, clock: clock
+        )
+        .addRoutes(to: &routes)
         operations.addRoutes(to: &routes)
         LookupDoor(explain: ExplainedLookup(dns: dns).document).addRoutes(to: &routes)
         DescriptionDoor().addRoutes(to: &routes)
@@ -42,13 +47,16 @@ extension Composition {
         ClusterDoor(control: control ?? NoCluster(), counters: counters).addRoutes(to: &routes)
         etcd.addRoutes(to: &routes, looksAtTokens: !settings.access.isOpen)
         makeDashboard(registry, dns.view, rate, revisions, over: routes).addRoutes(to: &routes)
+        var rules = access.rules
+        rules.initialLoad = guards.initialLoad
         let router = Router(
             routes: routes, manners: Amalgam8Manners(clock: clock), authenticator: access.authenticator,
-            rules: access.rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
+            rules: rules, counters: counters, warnings: WarningLimiter(now: clock.monotonicMilliseconds),
             tracer: traces, logger: logs.logger("http"))
         return HTTPPart(
-            addresses: settings.sockets.addresses(settings.http, .http), router: router, counters: counters,
-            hangReport: operations.hangReport, tls: settings.tls, listeners: listeners,
+            addresses: settings.sockets.addresses(settings.http, .http), router: router,
+            browserGuard: guards.browserGuard, counters: counters, hangReport: operations.hangReport, tls: settings.tls,
+            listeners: listeners,
             logger: logs.loggerForEventLoops("http"), whenListening: whenListening)
     }
 

@@ -63,6 +63,7 @@ struct Composition: Sendable {
         let registry = makeRegistry()
         let report = RegistryReport(registry, settings, logger: logs.logger("store"))
         let data = try makeData(registry)
+        let discards = DiscardRecorder(registry, directory: data?.keeper.directory, logger: logs.logger("replication"))
         let questions = try QueryLogWriter(settings, logs: logs)
         let dnstap = try DnstapPart(settings.dnstap, node: settings.node, logger: logs.logger("dnstap"))
         let forwarding = ForwardingPart(settings, taps: dnstap.map { [$0.tap] } ?? [], log: logs.logger("forward"))
@@ -74,20 +75,21 @@ struct Composition: Sendable {
         let store = makeStore(registry, dns.view)
         let gossip = try await makeGossip(registry, dns.view)
         let access = try AccessControl(settings.access, clock: clock, logger: logs.logger("access"))
+        let guards = ListenerGuards(settings, access, dns.view, clock: clock, logger: logs.loggerForEventLoops("http"))
         let etcd = try await makeEtcd(
             registry, store, data, mark: try await gossip?.chooseRevisionMark(),
-            gate: settings.access.isOpen ? nil : access)
-        let metrics = try await makeMetricsPort()
+            gate: settings.access.isOpen ? nil : access, guards: guards)
+        let metrics = try await makeMetricsPort(guards)
         let announcement = Announcement(parts, settings, manager, logger: log)
         let untraced: any RegistryWriter = store?.store ?? data?.writer(registry) ?? registry
         let writer = traces == nil ? untraced : TracedWriter(writer: untraced)
-        let catalogs = try makeCatalogs(registry, writer: writer, gossip)
+        let catalogs = try makeCatalogs(registry, writer: writer, gossip, dns.view)
         let consul = ConsulPart(
             registry, writer: writer, settings, gossip, clock: clock, logger: logs.logger("consul"))
         let rate = QueryRate(dns)
         let revisions = RevisionWatch(registry: registry)
         let http = makeHTTP(
-            registry, writer: writer, dns, etcd.tenants, gossip, access, consul, catalogs, rate, revisions
+            registry, writer: writer, dns, etcd.tenants, gossip, access, consul, catalogs, rate, revisions, guards
         ) {
             gossip?.listening($0)
             announcement.listening()
@@ -103,11 +105,13 @@ struct Composition: Sendable {
         // Behind all doors: the other nodes hear that this one goes when it answers nobody any more.
         parts.add(gossip ?? LoneNode())
         parts.add(gossip?.replicationDoor)
+        parts.add(gossip == nil ? nil : discards)
         parts.add(
             ExpiryLoop(registry: gossip == nil ? registry : nil, directories: etcd.tenants, writer: store?.store))
         parts.add(consul)
         parts.add(report)
         parts.add(access)
+        parts.add(guards)
         parts.add(rate)
         parts.add(revisions)
         parts.add(Reloading(signals: hangups, logger: log, parts: parts, settings: inForce, manager: manager))
@@ -145,6 +149,7 @@ struct Composition: Sendable {
     private func makeRegistry() -> Registry {
         var limits = RegistryLimits()
         limits.namespaceCapacity = settings.namespaceCapacity
+        limits.hasTenants = !settings.access.isOpen
         return Registry(
             layout: settings.layout, node: settings.node,
             origin: .random(in: 1 ... .max), limits: limits, clock: clock,

@@ -45,6 +45,14 @@ enum ServerMetrics {
                 "Registrations of larger services as they were in the last answer, so that the next one is quick.",
                 dns.view.counts.known),
             gauge(
+                "regdns_dns_retained_names",
+                "Names of services and Kubernetes namespaces that stay reserved after their last instance is gone.",
+                dns.view.retainedNames.count),
+            counter(
+                "regdns_dns_retained_name_evictions_total",
+                "Reserved names that were released in less than an hour because their namespace had too many.",
+                dns.view.retainedNames.evictions),
+            gauge(
                 "regdns_dns_answer_bytes",
                 "Memory of the DNS answers that are kept until their names change, in bytes.",
                 dns.view.answerMemory.octets),
@@ -145,6 +153,12 @@ enum ServerMetrics {
             counter(
                 "regdns_etcd_watches_cut_total", "Watches of etcd's v2 API ended, since their clients did not keep up.",
                 counters.watchesCut),
+            gauge(
+                "regdns_etcd_v2_history_bytes", "Memory held by the etcd v2 event histories of all tenants.",
+                counters.historyBytes),
+            counter(
+                "regdns_etcd_v2_responses_over_limit_total",
+                "etcd v2 reads rejected because the response would be too large.", counters.responsesOverLimit),
             counter(
                 "regdns_etcd_v2_locks_refused_total",
                 "Comparisons of etcd's v2 API refused, since a cluster without --store etcd cannot hold locks.",

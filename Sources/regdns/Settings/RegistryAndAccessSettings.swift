@@ -16,7 +16,7 @@ enum RegistrySettings: SettingSection {
     static let namespaceCapacity = Setting(
         "namespace-capacity", "N", .integer(-1...Int.max), default: "-1",
         reloadable: true, variables: [DropInVariable("A8_NAMESPACE_CAPACITY")],
-        help: "Instances that a namespace may hold; -1 sets no bound.")
+        help: "Maximum instances in a namespace, and separately plain keys; -1 for no limit.")
     static let namespaceRate = Setting(
         "namespace-rate", "N", .integer(0...1_000_000), default: "0",
         reloadable: true, help: "Requests per second that a namespace may make over HTTP; 0 sets no bound.")
@@ -45,6 +45,11 @@ enum AccessSettings: SettingSection {
         help: "Secret that tokens are signed with (HS256).")
     static let jwtKeyFile = Setting(
         "jwt-key-file", "FILE", .path, help: "Public keys that tokens are signed by (PEM or JWKS).")
+    static let jwtAudience = Setting(
+        "jwt-audience", "AUDIENCE", .claimValue, note: "not checked", list: true,
+        help: "Accept only tokens whose aud claim names one of these audiences.")
+    static let jwtIssuer = Setting(
+        "jwt-issuer", "ISSUER", .claimValue, note: "not checked", help: "Accept only tokens with this iss claim.")
     static let operatorTokenFile = Setting(
         "operator-token-file", "FILE", .path, note: "on this machine none is needed",
         help: "Token for what concerns all namespaces, where --auth is not none.")
@@ -56,8 +61,8 @@ enum AccessSettings: SettingSection {
         help: "Allow HTTP without authentication beyond loopback, and gossip without a key on public addresses.")
 
     static let settings = [
-        auth.spec, jwtSecretFile.spec, jwtKeyFile.spec, operatorTokenFile.spec, usersFile.spec,
-        insecure.spec,
+        auth.spec, jwtSecretFile.spec, jwtKeyFile.spec, jwtAudience.spec, jwtIssuer.spec, operatorTokenFile.spec,
+        usersFile.spec, insecure.spec,
     ]
 }
 
@@ -90,11 +95,20 @@ enum StoreSettings: SettingSection {
     static let passwordFile = Setting(
         "store-password-file", "FILE", .path, variables: [.secret("ETCD_PASSWORD"), .secret("A8_STORE_PASSWORD")],
         help: "File with the password for it.")
+    static let sentinelUser = Setting(
+        "store-sentinel-user", "NAME", .text, help: "User name for Redis Sentinel.")
+    static let sentinelPasswordFile = Setting(
+        "store-sentinel-password-file", "FILE", .path, note: "the store's password",
+        help: "File with the password for Redis Sentinel.")
+
+    /// The settings that apply only to Redis Sentinel.
+    static let sentinel = [sentinelUser.spec, sentinelPasswordFile.spec]
 
     /// Those of a store that is elsewhere.
-    static let external = [
-        address.spec, authority.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,
-    ]
+    static let external =
+        [
+            address.spec, authority.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,
+        ] + sentinel
     static let settings = [dataDirectory.spec, sync.spec, store.spec] + external
 }
 

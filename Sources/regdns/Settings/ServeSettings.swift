@@ -1,6 +1,7 @@
 import Basics
 import DNSServer
 import DNSWire
+import HTTPServer
 import Logging
 import RegistryStore
 
@@ -14,10 +15,16 @@ struct ServeSettings: Sendable {
     let etcd: [SocketEndpoint]
     /// URLs for lists of members; empty: those that clients have called.
     let etcdAdvertise: [String]
+    /// Whether `--etcd-compare` is `local`.
+    let etcdComparesLocally: Bool
     /// Ports with `/metrics` alone.
     let metrics: [SocketEndpoint]
     /// Of the HTTP and the etcd port; nil: they speak without TLS.
     let tls: ListenerTLS?
+    /// Origins whose web pages may call the listeners.
+    let corsOrigins: [CORSPolicy.Entry]
+    /// Patterns for the Host check, in addition to the server's own names.
+    let allowedHosts: [String]
 
     /// Whose names are in the DNS, and where.
     let tenants: TenantSettings
@@ -112,8 +119,11 @@ struct ServeSettings: Sendable {
         http = Self.endpoints(values.list(ListenerSettings.http))
         etcd = Self.endpoints(values.list(ListenerSettings.etcd))
         etcdAdvertise = values.list(ListenerSettings.etcdAdvertise)
+        etcdComparesLocally = values.value(ListenerSettings.etcdCompare) == "local"
         metrics = Self.endpoints(values.list(ListenerSettings.metrics))
         tls = try ListenerTLS(values)
+        corsOrigins = values.list(ListenerSettings.cors)
+        allowedHosts = values.list(ListenerSettings.allowedHosts)
 
         tenants = try TenantSettings(values)
         zones = try ZonePlaces(values)

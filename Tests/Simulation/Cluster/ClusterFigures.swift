@@ -19,7 +19,7 @@ package struct ClusterFigures: Sendable {
     package var resets = 0
     package var repairs = 0
     package var divergences = 0
-    package var freshStarts = 0
+    package var rejoins = 0
     package var operations = 0
     package var lateKeys = 0
     package var adopted = 0
@@ -31,6 +31,9 @@ package struct ClusterFigures: Sendable {
     package var stickChecks = 0
     /// Times that a node did not know a client that had been acknowledged before.
     package var lostRegistrations = 0
+    /// Writes that the APIs acknowledged to writers, and reads that checked them.
+    package var acknowledgedWrites = 0
+    package var writeChecks = 0
     package var faults: [ClusterFault.Kind: Int] = [:]
     // The worst of all runs.
     package var healMilliseconds: Int64 = 0
@@ -61,6 +64,7 @@ package struct ClusterFigures: Sendable {
             packetSessions += replicator.counters.packetSessions
             packetSessionsFailed += replicator.counters.packetSessionsFailed
             divergences += replicator.counters.divergences
+            rejoins += replicator.counters.freshStarts
             repairs += replicator.counters.repairs
             adopted += replicator.keeper.counts.adopted
             endedAsSteward += replicator.keeper.counts.endedAsSteward
@@ -82,8 +86,8 @@ package struct ClusterFigures: Sendable {
         [
             \.runs, \.events, \.packets, \.packetBytes, \.flipped, \.unreadable, \.babbled, \.pulls, \.pullsFailed,
             \.pages, \.sessions, \.packetSessions, \.packetSessionsFailed, \.resets, \.repairs, \.divergences,
-            \.freshStarts, \.operations, \.lateKeys, \.adopted, \.endedAsSteward, \.stickChecks, \.lostRegistrations,
-            \.preservingRuns, \.preserved, \.keepingChecks,
+            \.rejoins, \.operations, \.lateKeys, \.adopted, \.endedAsSteward, \.stickChecks, \.lostRegistrations,
+            \.preservingRuns, \.preserved, \.keepingChecks, \.acknowledgedWrites, \.writeChecks,
         ]
     }
 
@@ -111,9 +115,10 @@ package struct ClusterFigures: Sendable {
             \(babbled) old or senseless messages
             sessions: \(packetSessions) by packets (\(packetSessionsFailed) given up), \(pulls) pulls \
             (\(pullsFailed) failed), \(pages) pages, \(sessions) whole, \(resets) resets, \(divergences) divergences, \
-            \(repairs) repairs, \(freshStarts) fresh starts
+            \(repairs) repairs, \(rejoins) rejoins
             leases: \(adopted) adopted, \(endedAsSteward) ended by stewards, \(lostRegistrations) registered again, \
             \(stickChecks) looks at clients that stay with a node
+            APIs: \(acknowledgedWrites) writes acknowledged, \(writeChecks) reads checked
             preservation: \(preservingRuns) runs, \(preserved) leases kept, \(keepingChecks) ends looked at
             arrival of operations, ms: p50 \(share(0.5)), p90 \(share(0.9)), p99 \(share(0.99)); keys set aside: \
             \(lateKeys)

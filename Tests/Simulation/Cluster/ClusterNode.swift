@@ -62,10 +62,11 @@ final class ClusterProcess {
     var replicator: Replicator
     let registry: Registry
     let observer: ClusterObserver
+    /// Nil unless the scenario uses the APIs.
+    var apis: ClusterAPIServer?
     /// Which process of the machine it is, from 1.
     let boot: Int
-    /// Of the registry, as far as it is known.
-    var origin: UInt64
+    let origin: UInt64
     var peers: [String] = []
     var wake: Milliseconds?
     /// When it was started and became ready, in microseconds.
@@ -73,9 +74,9 @@ final class ClusterProcess {
     var readyAt: Int64?
     /// What others had when they, asked by this node, first gave it, while it was not ready.
     private(set) var snapshots: [(node: String, boot: Int, context: CausalContext)] = []
-    /// When it last began anew, in microseconds.
-    var freshAt: Int64?
     var fencedAt: Int64?
+    /// When an entry was last removed here by the expiry of a later write that this process never received.
+    var supersededAt: [[UInt8]: Int64] = [:]
     /// What its preservation is to do.
     var keeping = ClusterKeeping()
 
@@ -121,6 +122,8 @@ final class ClusterObserver: RegistryObserver {
 
     func registryDidChange(_ batch: ChangeBatch) { batches.withLock { $0.append(batch) } }
 
+    func registryDidRestamp(_ changes: [Change]) { registryDidChange(ChangeBatch(revision: 0, changes: changes)) }
+
     func take() -> [ChangeBatch] {
         batches.withLock { batches in
             guard !batches.isEmpty else { return [] }
@@ -137,15 +140,16 @@ struct ClusterDisk {
         var tombstone: KeptTombstone?
     }
 
-    private var rows: [[UInt8]: Row] = [:]
+    private var rows: [EntryKey: Row] = [:]
     private var leases: [LeaseID: KeptLease] = [:]
     private var origins: [UInt64: KeptOrigin] = [:]
+    private var repeatedWrites: [EntryKey: UInt64] = [:]
     private var clock: KeptClock?
     /// Written and perhaps not on the disk yet, by the time.
     private var waiting: [(at: Int64, group: KeptGroup)] = []
 
     /// Microseconds after which what was written is on the disk.
-    private static let syncPause: Int64 = 1_000_000
+    static let syncPause: Int64 = 1_000_000
 
     mutating func write(_ group: KeptGroup, now: Int64) {
         waiting.append((now, group))
@@ -159,15 +163,17 @@ struct ClusterDisk {
     }
 
     private mutating func fill(_ group: KeptGroup) {
-        if group.isWhole { (rows, leases) = ([:], [:]) }
-        var notes: [[UInt8]: EntryNote] = [:]
-        for note in group.notes { notes[note.entry.key] = note }
-        var tombstones: [[UInt8]: Tombstone] = [:]
-        for tombstone in group.tombstones { tombstones[tombstone.key] = tombstone }
+        if group.isWhole { (rows, leases, repeatedWrites) = ([:], [:], [:]) }
+        for (key, time) in group.repeatedWrites { repeatedWrites[key] = time == 0 ? nil : time }
+        var notes: [EntryKey: EntryNote] = [:]
+        for note in group.notes { notes[EntryKey(note.entry.namespace, note.entry.key)] = note }
+        var tombstones: [EntryKey: Tombstone] = [:]
+        for tombstone in group.tombstones { tombstones[EntryKey(tombstone.namespace, tombstone.key)] = tombstone }
         for (key, note) in notes { rows[key] = row(note, tombstones[key], group.now) }
         for (key, tombstone) in tombstones where notes[key] == nil { rows[key] = row(nil, tombstone, group.now) }
-        for tombstone in group.forgotten where rows[tombstone.key]?.tombstone?.version == tombstone.version {
-            rows[tombstone.key] = nil
+        for tombstone in group.forgotten {
+            let key = EntryKey(tombstone.namespace, tombstone.key)
+            if rows[key]?.tombstone?.version == tombstone.version { rows[key] = nil }
         }
         for lease in group.leases { leases[lease.id] = lease }
         for id in group.endedLeases { leases[id] = nil }
@@ -194,10 +200,14 @@ struct ClusterDisk {
         sync(before: losesPower ? now - Self.syncPause : .max)
         waiting = []
         var content = KeptContent()
-        let sorted = rows.sorted { $0.key.lexicographicallyPrecedes($1.key) }
+        let sorted = rows.sorted { a, b in
+            a.key.namespace == b.key.namespace
+                ? a.key.key.lexicographicallyPrecedes(b.key.key) : a.key.namespace < b.key.namespace
+        }
         content.entries = sorted.compactMap(\.value.entry)
         content.tombstones = sorted.compactMap(\.value.tombstone)
         content.leases = leases.values.sorted { $0.id < $1.id }
+        content.repeatedWrites = repeatedWrites
         content.origins = origins
         content.clock = clock
         return content

@@ -40,7 +40,7 @@ extension ClusterWorld {
     /// How long the membership may take to be whole again.
     private static let healBound: Int64 = 60_000_000
 
-    private var live: [(node: ClusterNode, process: ClusterProcess)] {
+    var live: [(node: ClusterNode, process: ClusterProcess)] {
         nodes.compactMap { node in node.running.map { (node, $0) } }
     }
 
@@ -111,7 +111,7 @@ extension ClusterWorld {
         guard client.kind != .granted || client.putAt > watch.lossAt else { return }
         if let calm = watch.calmSince, client.steadySince < .max {
             let since = max(calm, client.steadySince)
-            for (node, process) in live where process.isReady && now - (process.freshAt ?? .min / 2) > bound {
+            for (node, process) in live where process.isReady {
                 for key in client.keys where !process.answers(key, now: node.clock.now) {
                     let absent = now - since
                     guard absent > bound + client.interval else { continue }
@@ -130,10 +130,14 @@ extension ClusterWorld {
         }
         let node = nodes[client.stickNode]
         guard let process = node.running, process.isReady, !process.isFenced, node.late == 0,
-            now - (process.freshAt ?? .min / 2) > lease, now - process.startedAt > lease + 3_000_000
+            now - process.startedAt > lease + 3_000_000
         else { return }
         figures.stickChecks += 1
         for key in client.keys where !process.answers(key, now: node.clock.now) {
+            // The client has overwritten this node's value elsewhere, and no node has the new value any more. Keeping
+            // the old one would undo that write for good, so the entry must be absent until the next heartbeat fails
+            // and the client registers again.
+            if let removedAt = process.supersededAt[key], removedAt >= client.lastAck { continue }
             fail(
                 .absence,
                 "\(client.name) renews at n\(client.stickNode) alone since \(client.stickSince / 1_000) ms, last "
@@ -229,9 +233,9 @@ extension ClusterWorld {
     }
 
     private func difference(_ a: ClusterProcess, _ b: ClusterProcess) -> String {
-        for key in books.keyBytes.indices {
-            let mine = a.registry.operation(namespace: .default, key: books.keyBytes[key])
-            let theirs = b.registry.operation(namespace: .default, key: books.keyBytes[key])
+        for key in books.keys.indices {
+            let mine = a.registry.operation(books.keys[key])
+            let theirs = b.registry.operation(books.keys[key])
             if mine?.version != theirs?.version, mine?.value != nil || theirs?.value != nil {
                 let words = [mine, theirs].map { $0?.version.brief ?? "nothing" }
                 return "\(books.name(key)) is \(words[0]) and \(words[1])"
@@ -312,14 +316,14 @@ extension ClusterWorld {
         checkIncarnations(live)
         guard let first = live.first?.process.registry else { return }
         let contexts = live.map { $0.process.registry.context() }
-        for key in books.keyBytes.indices {
-            let bytes = books.keyBytes[key]
-            let shown = first.entry(namespace: .default, key: bytes).flatMap { _ in
-                first.operation(namespace: .default, key: bytes)
+        for key in books.keys.indices {
+            let stored = books.keys[key]
+            let shown = first.entry(stored).flatMap { _ in
+                first.operation(stored)
             }
             for (node, process) in live.dropFirst() {
-                let other = process.registry.entry(namespace: .default, key: bytes).flatMap { _ in
-                    process.registry.operation(namespace: .default, key: bytes)
+                let other = process.registry.entry(stored).flatMap { _ in
+                    process.registry.operation(stored)
                 }
                 if other != shown {
                     fail(
@@ -342,7 +346,7 @@ extension ClusterWorld {
             let isEverywhere = contexts.allSatisfy {
                 $0.contains(origin: made.version.origin, sequence: made.version.sequence)
             }
-            return isEverywhere || !nodes[made.node].crashedBoots.contains(made.boot) && !isOfFormerLife(made)
+            return isEverywhere || !nodes[made.node].crashedBoots.contains(made.boot) && isOfRunningProcess(made)
         }
         let name = books.name(key)
         if let best = lasting.max(by: { $0.version < $1.version }) {
@@ -362,14 +366,8 @@ extension ClusterWorld {
         }
     }
 
-    /// Whether an operation was made before its process began anew: what nobody had heard of by then is gone.
-    private func isOfFormerLife(_ made: ClusterBooks.Made) -> Bool {
-        guard let process = nodes[made.node].process, process.boot == made.boot else {
-            // It left and took with it what it could not tell.
-            return true
-        }
-        return process.origin != made.version.origin
-    }
+    /// A process that has left may have taken operations with it that no other node had received.
+    private func isOfRunningProcess(_ made: ClusterBooks.Made) -> Bool { nodes[made.node].process?.boot == made.boot }
 
     private static func text(_ value: PutValue) -> String {
         switch value {
