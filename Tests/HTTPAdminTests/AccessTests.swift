@@ -41,14 +41,14 @@ struct AccessTests {
         arguments: [
             (Chain.none, nil, "default"), (.none, "Bearer default", "default"), (.none, "Bearer x", refused),
             (.none, "Basic eDp5", malformed), (.trusted, nil, missing), (.trusted, "Bearer team", "team"),
-            (.trusted, "bearer  a b ", " a b"), (.trusted, "Bearer", malformed), (.trusted, "Token team", malformed),
+            (.trusted, "bearer  a b ", "a b"), (.trusted, "Bearer", malformed), (.trusted, "Token team", malformed),
             (.trusted, "Bearer default", "default"), (.noneThenTrusted, nil, "default"),
             (.noneThenTrusted, "Bearer team", "team"), (.slowThenTrusted, "Bearer k-1", "slow"),
             (.slowThenTrusted, "Bearer team", "team"), (.slowThenTrusted, nil, missing), (.slow, "Bearer x", refused),
         ] as [(Chain, String?, String)])
     func chains(chain: Chain, field: String?, expected: String) async throws {
         let bench = try Bench(authenticator: chain.authenticator)
-        for name in ["default", "team", "slow", " a b"] {
+        for name in ["default", "team", "slow", "a b"] {
             try bench.registry.apply([
                 .put(
                     namespace: Namespace(name), key: bench.registry.layout.primaryKey(service: name, id: "1"),

@@ -25,8 +25,8 @@ struct EtcdDoorTests {
             #expect(put.status == status && put.text.contains("--store etcd") == (status == 412))
         }
         #expect(try await ask(server, .PUT, "/v2/keys/locks/a?value=1").status == 201)
-        // "a" must be new.
-        let compare = "{\"compare\":[{\"key\":\"YQ==\",\"target\":\"CREATE\"}]}"
+        // Creates "a" only if it is absent.
+        let compare = #"{"compare":[{"key":"YQ==","target":"CREATE"}],"success":[{"request_put":{"key":"YQ=="}}]}"#
         for (path, body) in [("kv/txn", compare), ("lock/lock", "{}"), ("election/campaign", "{}")] {
             let answer = try await ask(server, .POST, "/v3/\(path)", body)
             #expect(answer.status == 412 && answer.text.contains("--store etcd"), "\(path)")
