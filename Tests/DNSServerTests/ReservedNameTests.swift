@@ -136,6 +136,19 @@ import Testing
         #expect(try server.numbers("staging") == [3] && server.view.faults() == [])
     }
 
+    @Test func aKubernetesServiceWithoutReadyPodsKeepsItsName() throws {
+        let server = try ViewHarness()
+        try server.add("payments-api", 2, tags: ["api"], kubernetesNamespace: "shop")
+        #expect(try server.numbers("api") == [2])
+        server.view.setKubernetesService("api", namespace: "shop", exists: true)
+        server.view.expireReservations(now: .max)
+        #expect(try server.numbers("api") == [] && server.numbers("payments-api.api") == [2])
+        server.view.setKubernetesService("api", namespace: "shop", exists: false)
+        #expect(try server.numbers("api") == [])
+        server.view.expireReservations(now: .max)
+        #expect(try server.numbers("api") == [2])
+    }
+
     @Test func manyTaggedInstancesDoNotCrowdOutTheService() throws {
         let server = try ViewHarness()
         for number in 2...4_200 { try server.add("app\(number % 3)", number, tags: ["kubernetes"]) }

@@ -105,6 +105,12 @@ package struct ClusterPicture: Sendable {
 
     // MARK: Services
 
+    /// The services that have an Endpoints or EndpointSlice object, with or without ready addresses.
+    package var services: Set<ObjectName> { Set(partsOfServices.keys) }
+
+    /// Whether a service is among `services`.
+    package func contains(service: ObjectName) -> Bool { partsOfServices[service] != nil }
+
     /// What all services register.
     package mutating func readAll() -> [String: CatalogReading] {
         readings = [:]

@@ -245,6 +245,18 @@ package final class DNSView: RegistryObserver, Sendable {
         }
     }
 
+    /// Reserves or releases the names of a Kubernetes service in the default namespace. A service without ready pods
+    /// has no instances that would reserve them. Calls for one service must alternate.
+    package func setKubernetesService(_ service: String, namespace: String, exists: Bool) {
+        let names = entryNames.reservations(
+            ofService: service, kubernetesNamespace: namespace, tenant: Domains.defaultTenant)
+        state.withLock { state in
+            state.tree.upcomingChange = state.changes &+ 1
+            let isVisible = state.updateReservations(holding: exists ? names : [], releasing: exists ? [] : names)
+            if isVisible { noteChange(&state) }
+        }
+    }
+
     /// Releases the reserved names that have expired by `now`, in monotonic milliseconds.
     func expireReservations(now: Int64) {
         while state.withLock({ state in

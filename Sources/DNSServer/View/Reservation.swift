@@ -32,27 +32,32 @@ extension EntryNames {
     /// The names that an entry reserves, whether it is healthy or not.
     func reservations(of entry: Entry) -> [Reservation] {
         guard entry.host != nil, let tenant = domains.number(of: entry.namespace) else { return [] }
-        let domain = domains.tenants[tenant].domain.wire
-        var found: [Reservation] = []
-        func reserve(_ kind: Reservation.Kind, _ name: [UInt8]) {
-            if name.first != 0, domains.mayHave(tenant, name) { found.append(Reservation(kind, name)) }
-        }
         if let instance = entry.instance {
-            let service = TreeLabel.make(instance.service)
-            reserve(.service, TreeName.join([service], under: domain))
-            if let namespace = instance.kubernetesNamespace, !namespace.isEmpty {
-                let name = TreeName.join([TreeLabel.make(namespace)], under: domain)
-                reserve(.namespace, name)
-                reserve(.namespace, TreeName.join([service], under: name))
-            }
-        } else if let name = layout.ownerName(ofKey: entry.key), let parent = TreeName.parent(of: name) {
-            // The HTTP API lists the keys `SERVICE` and `SERVICE/ID` as instances of that service.
-            if parent == domain {
-                reserve(.service, name)
-            } else if TreeName.parent(of: parent) == domain {
-                reserve(.service, parent)
-            }
+            return reservations(
+                ofService: instance.service, kubernetesNamespace: instance.kubernetesNamespace, tenant: tenant)
         }
-        return found
+        let domain = domains.tenants[tenant].domain.wire
+        guard let name = layout.ownerName(ofKey: entry.key), let parent = TreeName.parent(of: name) else { return [] }
+        // The HTTP API lists the keys `SERVICE` and `SERVICE/ID` as instances of that service.
+        let service = parent == domain ? name : TreeName.parent(of: parent) == domain ? parent : nil
+        return service.flatMap { reservation(.service, $0, tenant: tenant) }.map { [$0] } ?? []
+    }
+
+    /// The names that a service reserves.
+    func reservations(ofService service: String, kubernetesNamespace: String?, tenant: Int) -> [Reservation] {
+        let domain = domains.tenants[tenant].domain.wire
+        let label = TreeLabel.make(service)
+        var found = [reservation(.service, TreeName.join([label], under: domain), tenant: tenant)]
+        if let kubernetesNamespace, !kubernetesNamespace.isEmpty {
+            let name = TreeName.join([TreeLabel.make(kubernetesNamespace)], under: domain)
+            found.append(reservation(.namespace, name, tenant: tenant))
+            found.append(reservation(.namespace, TreeName.join([label], under: name), tenant: tenant))
+        }
+        return found.compactMap(\.self)
+    }
+
+    /// Nil if the tenant cannot have the name.
+    private func reservation(_ kind: Reservation.Kind, _ name: [UInt8], tenant: Int) -> Reservation? {
+        name.first != 0 && domains.mayHave(tenant, name) ? Reservation(kind, name) : nil
     }
 }

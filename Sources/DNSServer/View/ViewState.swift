@@ -141,11 +141,15 @@ struct ViewState {
 
     /// Returns whether any response changes.
     private mutating func updateReservations(_ named: NamedChange) -> Bool {
-        guard named.reserved != named.released else { return false }
+        named.reserved != named.released && updateReservations(holding: named.reserved, releasing: named.released)
+    }
+
+    /// Adds and removes one holder for each reservation. Returns whether any response changes.
+    mutating func updateReservations(holding held: [Reservation], releasing released: [Reservation]) -> Bool {
         let now = clock.monotonicMilliseconds
         var changed: [[UInt8]] = []
-        for reservation in named.reserved { changed += tree.reserved.hold(reservation) }
-        for reservation in named.released { changed += tree.reserved.release(reservation, now: now) }
+        for reservation in held { changed += tree.reserved.hold(reservation) }
+        for reservation in released { changed += tree.reserved.release(reservation, now: now) }
         return tree.reservationsDidChange(changed)
     }
 

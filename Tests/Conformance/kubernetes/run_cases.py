@@ -289,6 +289,19 @@ def play_unread():
     api.stop()
 
 
+def play_unready():
+    """Every pod has the tag `kubernetes`; a service of that name has no ready address."""
+    api = ApiServer()
+    api.put("endpoints", service("kubernetes"))
+    api.start()
+    server = serve(api.url)
+    got = until(lambda: query(server, "cart.kubernetes"), ("NOERROR", [5]))
+    check("names below the tag resolve", got == ("NOERROR", [5]), got)
+    got = query(server, "kubernetes")
+    check("a service without ready pods does not return those of other services", got == ("NOERROR", []), got)
+    end(server, api)
+
+
 def play_tls():
     tls.make(work)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -356,7 +369,7 @@ def play_many():
 
 try:
     for play in [play_recorded, play_slices, play_amalgam8, play_pages, play_trouble, play_rights, play_unread,
-                 play_tls, play_many]:
+                 play_unready, play_tls, play_many]:
         print(f"-- {play.__name__}")
         play()
 finally:

@@ -8,6 +8,8 @@ import Synchronization
 /// where they were; all is listed again when the server has forgotten that, and when the follower asks for it.
 final class KubernetesCatalog: SharedCatalogSource {
     typealias Thing = CatalogReading
+    /// Called when a service appears in the cluster or disappears from it, whether or not it has ready addresses.
+    typealias ServiceObserver = @Sendable (ObjectName, _ exists: Bool) -> Void
 
     private struct State: Sendable {
         var picture: ClusterPicture
@@ -25,6 +27,9 @@ final class KubernetesCatalog: SharedCatalogSource {
     private let choice: KubernetesChoice
     private let clock: RegistryClock
     private let state: Mutex<State>
+    private let onService: ServiceObserver
+    /// The services that were reported to `onService` as existing. Unlike `state`, this outlives a new list.
+    private let reportedServices = Mutex<Set<ObjectName>>([])
     /// The client of the latest call of `follow`.
     private let client = Mutex<ClusterQuestions?>(nil)
     /// When the latest page of a list arrived, in monotonic milliseconds.
@@ -37,8 +42,9 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// How often a list is begun anew because the server forgot it before its last page.
     private static let listsMax = 5
 
-    init(_ choice: KubernetesChoice, clock: RegistryClock) {
+    init(_ choice: KubernetesChoice, clock: RegistryClock, onService: @escaping ServiceObserver) {
         self.choice = choice
+        self.onService = onService
         self.clock = clock
         state = Mutex(State(picture: ClusterPicture(choice.rules)))
     }
@@ -186,9 +192,21 @@ final class KubernetesCatalog: SharedCatalogSource {
         // Told within the lock, so that no change overtakes the list that it changes.
         state.withLock { state in
             guard state.awaited.remove(resource) != nil, state.awaited.isEmpty else { return }
+            report(state.picture.services.union(reportedServices.withLock { $0 }), in: state.picture)
             var things = state.picture.readAll()
             if !state.refused.isEmpty { things["access"] = CatalogReading(complaints: state.refused.values.sorted()) }
             tell(.all(things))
+        }
+    }
+
+    /// Reports those of the given services that have appeared or disappeared.
+    private func report(_ services: Set<ObjectName>, in picture: ClusterPicture) {
+        reportedServices.withLock { reported in
+            for service in services {
+                let exists = picture.contains(service: service)
+                let isChanged = exists ? reported.insert(service).inserted : reported.remove(service) != nil
+                if isChanged { onService(service, exists) }
+            }
         }
     }
 
@@ -201,6 +219,7 @@ final class KubernetesCatalog: SharedCatalogSource {
                 if !version.isEmpty { state.versions[resource] = version }
                 let services = state.picture.take(resource.kind, object, isGone: isGone)
                 guard state.awaited.isEmpty else { return }
+                report(services, in: state.picture)
                 for (id, reading) in state.picture.readNews(services) { tell(.one(id, reading)) }
             }
         }

@@ -11,8 +11,10 @@ extension SourceMaker {
             source: "kubernetes", node: settings.node, scope: .shared(kubernetes.scope), lease: Self.clusterLease)
         // Watches miss nothing; this finds what a fault of a server would hide.
         rules.relist = 3_600_000
-        let follower = follow(
-            KubernetesCatalog(kubernetes, clock: clock), rules, initialLoad: beginInitialLoad(of: kubernetes.scope))
+        let catalog = KubernetesCatalog(kubernetes, clock: clock) { [view] service, exists in
+            view.setKubernetesService(service.name, namespace: service.namespace, exists: exists)
+        }
+        let follower = follow(catalog, rules, initialLoad: beginInitialLoad(of: kubernetes.scope))
         return CatalogsPart.Source(follower: follower, place: kubernetes.access.description)
     }
 
