@@ -93,7 +93,7 @@ struct TenantIsolationTests {
 
     // MARK: Revisions
 
-    @Test("Watches from distant revisions leave the history of others readable", arguments: [0, 3] as [UInt8])
+    @Test("Watches from distant revisions leave other tenants' history readable", arguments: [0, 3] as [UInt8])
     func distantWatches(mark: UInt8) throws {
         let node = try Node(mark: mark)
         let (a, b) = (node.v3("a"), node.v3("b"))
