@@ -87,18 +87,21 @@ extension Keyspace {
     func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> KeyspaceStep {
         let before = directoryNode(path)
         let remembered = remembering { $0.directory(at: path[...]) }
+        // Another node may have extended the directory and written below it, so an expiry spares unseen keys.
+        let isExpiry = action == .expire
         var intents: [Intent] = []
         if !isEmpty {
             let bounds = Self.bounds(below: path)
             // First, so that the history finds what it took in key order.
-            intents.append(.deleteRange(namespace: namespace, lower: bounds.lower, upper: bounds.upper))
+            intents.append(
+                .deleteRange(namespace: namespace, lower: bounds.lower, upper: bounds.upper, includesUnseen: !isExpiry))
             if registry.entry(namespace: namespace, key: path) != nil {
                 intents.append(.delete(namespace: namespace, key: path))
             }
         }
         let note = WriteNote(
             action: action, key: path, previous: before, directory: before.removed, remembered: remembered)
-        intents += markerIntents(path, isConditional: action == .expire) + told(note)
+        intents += markerIntents(path, isConditional: isExpiry) + told(note)
         return KeyspaceStep(intents: intents, note: note) { [self] receipt throws(V2Error) in
             // Of what goes in a cluster the operation tells, in its turn.
             if writer == nil { remembering { $0.forget(path[...]) } }
@@ -125,7 +128,9 @@ extension Keyspace {
                 .delete(namespace: markers, key: key),
             ]
         }
-        return intents + [.deleteRange(namespace: markers, lower: below.lower, upper: below.upper)]
+        return intents + [
+            .deleteRange(namespace: markers, lower: below.lower, upper: below.upper, includesUnseen: !isConditional)
+        ]
     }
 
     // MARK: Time

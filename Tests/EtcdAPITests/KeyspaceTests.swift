@@ -38,6 +38,21 @@ struct KeyspaceTests {
         #expect(operations == [1, 1, 1, 2])
     }
 
+    @Test func inAClusterADirectoryThatExpiresSparesUnseenKeys() async throws {
+        let door = try Door()
+        door.registry.startReplicating()
+        for path in ["/expired", "/deleted"] {
+            #expect(try await door.send("PUT", "/v2/keys\(path)?dir=true&ttl=5").status == 201)
+            #expect(try await door.put(path + "/a", "value=1").status == 201)
+        }
+        #expect(try await door.send("DELETE", "/v2/keys/deleted?recursive=true").status == 200)
+        let rangeTombstones = door.registry.counts().unseenTombstones
+        #expect(rangeTombstones > 0)
+        door.wait(milliseconds: 5000)
+        #expect(try await door.get("/expired/a").status == 404)
+        #expect(door.registry.counts().unseenTombstones == rangeTombstones)
+    }
+
     @Test func keysThatAreNoCleanPathsHaveNoNode() async throws {
         let door = try Door()
         for key in ["a", "/a//b", "/a/", "/a/./b", "/a/../b", "//", "/a/b//", "noslash/x"] { try put(door, key) }

@@ -378,7 +378,7 @@ extension Intent {
         case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
             .reassert(let namespace, let key):
             return (namespace, key)
-        case .deleteRange(let namespace, let lower, _): return (namespace, lower)
+        case .deleteRange(let namespace, let lower, _, _): return (namespace, lower)
         }
     }
 }

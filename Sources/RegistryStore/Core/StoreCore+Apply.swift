@@ -38,9 +38,9 @@ extension StoreCore {
             } else if preconditions.isEmpty {
                 try deleteUnseen(namespace, key, &batch, now: now)
             }
-        case .deleteRange(let namespace, let lower, let upper):
+        case .deleteRange(let namespace, let lower, let upper, let includesUnseen):
             let range = KeyRange(lower: lower, upper: upper)
-            if replica != nil, !range.isEmpty {
+            if includesUnseen, replica != nil, !range.isEmpty {
                 let selector = DeleteSelector.keys(range)
                 try deleteUnseen(DeleteSelector.namespace(for: namespace), selector.key, &batch, now: now)
             }
@@ -283,7 +283,7 @@ extension Intent {
     var namespace: Namespace {
         switch self {
         case .put(let namespace, _, _, _, _), .renew(let namespace, _), .delete(let namespace, _, _),
-            .deleteRange(let namespace, _, _), .reassert(let namespace, _):
+            .deleteRange(let namespace, _, _, _), .reassert(let namespace, _):
             return namespace
         }
     }

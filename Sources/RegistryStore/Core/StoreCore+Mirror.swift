@@ -220,7 +220,7 @@ extension StoreCore {
             guard let entry = namespaces[namespace]?.byKey.find(key) else { throw .notFound(key: key) }
             return [.renew(entry)]
         case .reassert: return []
-        case .deleteRange(let namespace, let lower, let upper):
+        case .deleteRange(let namespace, let lower, let upper, _):
             let entries = range(namespace, lower: lower, upper: upper, limit: .max).entries
             try perform(intent, at: place, &batch, now: now)
             return [.deleteRange(namespace, lower: lower, upper: upper, entries)]

@@ -49,6 +49,7 @@ package enum Intent: Sendable {
     case reassert(namespace: Namespace, key: [UInt8])
     /// Deletes a key. In a cluster, an unconditional delete leaves a tombstone even if the key is missing.
     case delete(namespace: Namespace, key: [UInt8], preconditions: [Precondition] = [])
-    /// Deletes every key in `lower ..< upper` (`upper` nil: to the end).
-    case deleteRange(namespace: Namespace, lower: [UInt8], upper: [UInt8]?)
+    /// Deletes every key in `lower ..< upper` (`upper` nil: to the end). In a cluster, `includesUnseen` extends the
+    /// delete to earlier writes that have not arrived yet, which is right only if a client requested it.
+    case deleteRange(namespace: Namespace, lower: [UInt8], upper: [UInt8]?, includesUnseen: Bool = true)
 }
