@@ -159,6 +159,14 @@ import Testing
         #expect(response.texts == ["kubernetes.skydns.local. A 10.0.0.1"] && !response.flags.contains(.truncated))
     }
 
+    @Test func manyTaggedServicesDoNotCrowdOutTheService() throws {
+        let server = try ViewHarness()
+        try server.add("prod", 1)
+        for number in 2...ViewTree.namesAtOnce + 10 { try server.add("app\(number)", number, tags: ["prod"]) }
+        let response = try server.ask("prod.skydns.local", .a)
+        #expect(response.texts == ["prod.skydns.local. A 10.0.0.1"] && !response.flags.contains(.truncated))
+    }
+
     @Test func theOldestNameOfTheSameTenantIsEvictedAtTheLimit() throws {
         let tenants = [
             Tenant(.default, domain: try OwnerName("a.test")), Tenant(Namespace("b"), domain: try OwnerName("b.test")),

@@ -11,10 +11,11 @@ import Testing
 
 /// Expensive queries leave the thread that received them.
 @Suite struct SlowQueryTests {
-    /// 200 services with one instance each on one address, and a service with 100 IPv6 instances.
+    /// 200 services on one address, 70 more instances of `s1` with the tag `s0`, and 100 IPv6 instances of `big`.
     private static func populatedView() throws -> ViewHarness {
         let server = try ViewHarness()
         for number in 0..<200 { try server.register("s\(number)", "i\(number)", host: .ipv4(0x0A00_0001)) }
+        for number in 0..<70 { try server.register("s1", "more\(number)", host: .ipv4(0x0A00_0002), tags: ["s0"]) }
         for number in 0..<100 { try server.put("/skydns/local/skydns/big/i\(number)", #"{"host":"fd00::\#(number)"}"#) }
         return server
     }
@@ -25,6 +26,7 @@ import Testing
             ("r7.*.skydns.local", .a, .low), ("*.*.skydns.local", .srv, .low), ("any.skydns.local", .txt, .high),
             ("big.skydns.local", .aaaa, .high), ("skydns.local", RRType(rawValue: 65_280), .low),
             ("_services._dns-sd._udp.skydns.local", .ptr, .high), ("1.0.0.10.in-addr.arpa", .ptr, .low),
+            ("r7.*.s0.skydns.local", .a, .low), ("r7._s1._tcp.skydns.local", .srv, .low),
             ("s7.skydns.local", .a, nil), ("*.s7.skydns.local", .txt, nil), ("missing.skydns.local", .a, nil),
         ] as [(String, RRType, SlowQueryQueue.Priority?)])
     func deferral(name: String, type: RRType, priority: SlowQueryQueue.Priority?) throws {

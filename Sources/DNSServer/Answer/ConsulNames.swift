@@ -121,6 +121,7 @@ extension Resolver {
                     .filter { $0.type == lookup.type }
             }
         case .service(let label, let tag):
+            lookup.isOpenEnded = tag != nil
             let (members, restOnNodes) = members(ofService: label, tag: tag, domain, &lookup)
             guard !members.isEmpty else { return .nxdomain(zone: zone) }
             if lookup.type == .srv {

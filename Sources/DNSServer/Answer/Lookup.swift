@@ -69,6 +69,8 @@ struct Lookup {
     var stepBudget: Int?
     /// Set when a walk was skipped because of `stepBudget`. The result is then incomplete and must be discarded.
     var slowPriority: SlowQueryQueue.Priority?
+    /// Whether clients can invent any number of names of this form that all need the same walk.
+    var isOpenEnded = false
     /// Whether the registry is filled, and somebody vouches for what it holds.
     var knowsRegistry = true
     /// Whether a source of the default namespace had yet to be loaded when the lookup began.
@@ -157,7 +159,7 @@ extension Lookup {
     /// Whether `count` more steps fit into the step budget. If not, marks the lookup as slow.
     mutating func canAfford(steps count: Int, priority: SlowQueryQueue.Priority = .high) -> Bool {
         guard let stepBudget else { return true }
-        if slowPriority == nil, steps + count > stepBudget { slowPriority = priority }
+        if slowPriority == nil, steps + count > stepBudget { slowPriority = isOpenEnded ? .low : priority }
         return slowPriority == nil
     }
 }

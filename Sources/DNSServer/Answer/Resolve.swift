@@ -48,6 +48,7 @@ extension Resolver {
         }
         // With client restrictions, another client may get PTR records that this one does not.
         if let found { return find(at: found, isKept: !isReverse || domains.isOpenToAll, &lookup) }
+        lookup.isOpenEnded = true
         if let wildcard = coveringWildcard(name) { return find(at: wildcard, isKept: false, &lookup) }
         return .nxdomain(zone: number)
     }

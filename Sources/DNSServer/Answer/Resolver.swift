@@ -25,7 +25,7 @@ struct Resolver {
     /// Whether a walk over the registrations at and below a node fits into the step budget. Checked before the walk.
     func canWalk(below node: NameNode, priority: SlowQueryQueue.Priority = .high, _ lookup: inout Lookup) -> Bool {
         guard lookup.stepBudget != nil else { return true }
-        return lookup.canAfford(steps: view.look { $0.memberCount(of: node) }, priority: priority)
+        return lookup.canAfford(steps: view.look { $0.walkCost(below: node) }, priority: priority)
     }
 
     // MARK: names and zones

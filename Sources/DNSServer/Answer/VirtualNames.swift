@@ -64,6 +64,7 @@ extension Resolver {
                 names.plainLabel(of: member.name).flatMap { TreeName.make(labels: [$0], under: lookup.question) }
             }
         case .instance(let label, let service, let isUDP, let under):
+            lookup.isOpenEnded = true
             members = serviceMembers(service, isUDP: isUDP, under: under, &lookup) {
                 names.plainLabel(of: $0.name) == label
             }

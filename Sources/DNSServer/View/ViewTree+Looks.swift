@@ -8,6 +8,8 @@ import RegistryStore
 extension ViewTree {
     /// Names that are looked at in one go, at most; a few registrations of the last one come on top.
     static let namesAtOnce = 16_384
+    /// The same limit below a name that hides a tag's entries, which are skipped cheaply.
+    static let namesAtOnceWithHidden = 16 * namesAtOnce
     /// Registrations of a sample: fills a message of 65,535 octets with addresses.
     static let sampleMembers = 4096
     /// Sets above this size are answered from a sample.
@@ -80,8 +82,8 @@ extension ViewTree {
         var at = start
         // A message may hold less than all of a set, too: then the next one begins a quarter further on.
         var next = start
-        // A name without members costs a step too, so steps are bounded as well as members.
-        let last = steps + Self.namesAtOnce
+        // Names without members cost steps too. Hidden ones must not crowd out a service's own instances.
+        let last = steps + (hidden == .nothing ? Self.namesAtOnce : Self.namesAtOnceWithHidden)
         repeat {
             append(at, hiding: hidden, to: &part.elements)
             at = successor(of: at, below: top, skippingChildren: hidesAll(below: at, hidden)) ?? top
@@ -99,6 +101,12 @@ extension ViewTree {
         where hidden == .nothing || !hidden.includes(entryNames.role(of: entry, at: name.name)) {
             found.append(Found(entry: entry, name: name))
         }
+    }
+
+    /// An estimate of the steps that a walk below a node takes. It also visits the entries that the name hides.
+    func walkCost(below node: NameNode) -> Int {
+        guard let index = index(of: node) else { return 0 }
+        return max(members(of: index), members(of: scope(of: node, at: index).top))
     }
 
     /// Whether a name returns anything other than its whole subtree.
