@@ -31,7 +31,8 @@ struct RejoinTests {
         try net.run(milliseconds: 5_000)
         #expect(net.areEqual)
         #expect(net.shows("permanent", at: 2) && net.shows("suspended", at: 2))
-        #expect(net[0].replicator.lastRejoin?.mayReviveEntries == (days > 30))
+        // The tombstone of the suspended entry would be gone after a day.
+        #expect(net[0].replicator.lastRejoin?.mayReviveEntries == true)
         #expect(!net[0].replicator.isRejoining)
     }
 

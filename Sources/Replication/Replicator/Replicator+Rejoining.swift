@@ -7,7 +7,7 @@ package struct Rejoin: Hashable, Sendable {
     package let isolationMilliseconds: Int64
     /// The number of entries that the node had at that time.
     package let entries: Int
-    /// Whether even the tombstones of permanent entries may be gone, so that deleted entries may come back for good.
+    /// Whether peers may have dropped the tombstones of some of those entries, so that deleted ones may come back.
     package let mayReviveEntries: Bool
 }
 
@@ -17,10 +17,13 @@ extension Replicator {
     mutating func rejoinIfIsolated() {
         guard let isolation = registry.takeIsolation() else { return }
         counters.freshStarts += 1
-        let entries = registry.counts().entries
+        let counts = registry.counts()
+        let entries = counts.entries
+        // Tombstones of leased entries have the shorter retention, which every isolation exceeds.
+        let isForgotten = counts.leases > 0 || isolation > registry.limits.permanentTombstoneMilliseconds
         lastRejoin = Rejoin(
             at: now.monotonic, isolationMilliseconds: isolation, entries: entries,
-            mayReviveEntries: entries > 0 && isolation > registry.limits.permanentTombstoneMilliseconds)
+            mayReviveEntries: entries > 0 && isForgotten)
         noteChange()
         needsDigests = true
         guard entries > 0 else { return }
