@@ -17,6 +17,14 @@ struct ClusterRegressionTests {
         faults=split@23978+7266:0,2,7;pause@32028+3031:0,3,0;split@33907+12520:0,2,14;late@48180+8157:3,1,1769;\
         split@48765+10259:3,0,10
         """,
+        "a clock is further ahead than tombstones are retained": """
+        seed=173733691768684 nodes=3 tick=100 latency=500 jitter=100 warmup=6000 chaos=69000 tombstones=23 page=3 \
+        queue=1500 rate=65536 renewing=4 putting=1 permanent=3 granted=0 contested=0 lease=15000 actions=60 \
+        writers=7 preservation=0 preservedmax=20000 timing=fast serf=false sealed=false disk=true \
+        faults=offset@0+75000:1,0,87196;offset@0+75000:2,0,1688;pause@26909+18704:2,1,0;pause@29624+2248:2,1,0;\
+        isolate@35387+11221:2,1,0;leave@35495+1725:1,0,0;ring@58511+3079:1,2,0;ring@58892+5587:1,2,0;\
+        isolate@70902+736:2,1,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",

@@ -126,7 +126,11 @@ struct ClusterBooks {
             }
         }
         if change.current != nil, had[node].insert(version.dot).inserted { _ = isLate(version, key, now) }
-        if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now) {
+        if let before = known[node][key], Self.goesBack(version, before), !isLate(version, key, now),
+            // A node cannot order its own write after a tombstone that has expired. That matters only if the clock of
+            // the delete was further ahead than tombstones are retained.
+            !(version.origin == origin && before.kind != .write && isLate(before, key, now))
+        {
             throw violation(
                 .resurrection, now, "\(name(key)) went back at n\(node) from \(before.brief) to \(version.brief)")
         }
