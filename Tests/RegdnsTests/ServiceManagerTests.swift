@@ -119,7 +119,7 @@ struct ServiceManagerTests {
         for (sockets, variables, expected) in cases {
             let server = try StandInManager(sockets).start(Self.listeners + Self.ports, environment: variables)
             #expect(try await server.end() == 2)
-            let lines = server.errors.text.split(separator: "\n")
+            let lines = try await server.errors.whole(within: .seconds(30)).split(separator: "\n")
             #expect(lines.count == 1 && lines[0].contains(expected), "\(server.errors.text)")
         }
     }
