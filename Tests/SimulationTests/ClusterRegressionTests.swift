@@ -25,6 +25,14 @@ struct ClusterRegressionTests {
         isolate@35387+11221:2,1,0;leave@35495+1725:1,0,0;ring@58511+3079:1,2,0;ring@58892+5587:1,2,0;\
         isolate@70902+736:2,1,0
         """,
+        "clock skew orders a delete after a later put": """
+        seed=75459118127953 nodes=4 tick=50 latency=10000 jitter=10 warmup=6000 chaos=60000 tombstones=86400 page=16 \
+        queue=8388608 rate=65536 renewing=8 putting=7 permanent=2 granted=2 contested=2 lease=15000 actions=10 \
+        writers=7 preservation=4000 preservedmax=8000 timing=fast serf=false sealed=false disk=true \
+        faults=flip@0+66000:0,0,2;offset@0+66000:0,0,1807;offset@0+66000:2,0,-2158;isolate@16958+27126:0,3,0;\
+        ring@25153+14164:1,3,0;silence@29037+18044:2,0,1;gone@30268+26448:3,1,0;cut@30401+18057:0,1,0;\
+        isolate@34777+27485:2,0,0
+        """,
         "equal writes and deletes at different nodes": "seed=1 writers=7",
         "equal writes and deletes during a partition": "seed=2 writers=14 faults=split@20000+30000:0,0,1",
         "all disks are a month old": "seed=3 writers=7 faults=outage@64000+3000:0,0,0",

@@ -114,7 +114,7 @@ extension ClusterWorld {
             for (node, process) in live where process.isReady {
                 for key in client.keys where !process.answers(key, now: node.clock.now) {
                     let absent = now - since
-                    guard absent > bound + client.interval else { continue }
+                    guard absent > bound + client.interval, !isLostToSkew(key, of: client, process) else { continue }
                     fail(
                         .absence,
                         "\(client.name) renews since \(client.steadySince / 1_000) ms, all is well since "
@@ -161,6 +161,13 @@ extension ClusterWorld {
             .absence,
             "n\(node.number) ends the lease of \(client.name) \((now - last) / 1_000) ms after a heartbeat; it has "
                 + "heard \(client.acks.map { "n\($0.key) at \($0.value / 1_000)" }.sorted())")
+    }
+
+    /// Whether clock skew let the client's own earlier delete beat its put. The keep-alives of a granted lease still
+    /// succeed then, so the client does not put the key again.
+    private func isLostToSkew(_ key: [UInt8], of client: ClusterClient, _ process: ClusterProcess) -> Bool {
+        client.kind == .granted && !scenario.hasEqualClocks
+            && process.registry.operation(namespace: .default, key: key)?.version.kind == .delete
     }
 
     /// A node that counts a lease, and has acknowledged a heartbeat within it, does not give it up to the expiry of the
@@ -384,7 +391,7 @@ extension ClusterWorld {
                     let isThere = process.answers(key, now: node.clock.now)
                     let isSteady =
                         client.steadySince < scenario.calmAt * 1_000 && now - client.lastAck < client.interval
-                    if client.isOn, isSteady, !isThere {
+                    if client.isOn, isSteady, !isThere, !isLostToSkew(key, of: client, process) {
                         fail(.absence, "\(client.name) renews and is not there at n\(node.number) in the end")
                     }
                     if !client.isOn, isThere, !mayStay(key) {
