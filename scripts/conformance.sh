@@ -282,14 +282,14 @@ run_ssdp() {
     suite ssdp 600 "$python" -B "$cases/ssdp/ssdp_check.py" --regdns "$REGDNS"
 }
 
-# Redis as the store, where this node has no more rights than docs/redis-store.md names.
+# Redis as the store, where this node has no more rights than docs/guides/external-stores.md names.
 run_redis() {
     local port store
     read -r port < <(scripts/free-ports.py 1)
     echo s3cret >"$work/redis.secret"
     {
         printf 'port %s\nbind 127.0.0.1\nsave ""\ndir %s\n' "$port" "$work"
-        grep -m1 '^user regdns ' docs/redis-store.md
+        grep -m1 '^user regdns ' docs/guides/external-stores.md
     } >"$work/redis.conf"
     redis-server "$work/redis.conf" >"$work/redis.log" 2>&1 </dev/null &
     server_pids+=("$!")

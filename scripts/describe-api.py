@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """describe-api.py [--check]: writes the description of the API (Sources/HTTPAdmin/Description/openapi.yaml) into a Swift
-source, from which the server answers it, and docs/api-reference.md. With --check it only compares, and names what is
+source, from which the server answers it, and docs/reference/http-api-routes.md. With --check it only compares, and names what is
 out of date. Needs PyYAML, which .venv has."""
 import json
 import pathlib
@@ -219,7 +219,7 @@ class Page:
 def main():
     description = read()
     files = {folder / name: text for name, text in source(description)}
-    files[root / "docs/api-reference.md"] = Page(description).text()
+    files[root / "docs/reference/http-api-routes.md"] = Page(description).text()
     stale = [path for path, text in files.items() if not path.exists() or path.read_text() != text]
     # Parts that are not needed any more.
     stale += [path for path in folder.glob("DescriptionText*.swift") if path not in files]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# elsewhere.sh [COUNTS]: makes the package of docs/swift-client.md in another folder, which depends on this repository by
+# elsewhere.sh [COUNTS]: makes the package of docs/guides/swift-client.md in another folder, which depends on this repository by
 # a local URL, builds it with the page's code, and runs it against $REGDNS (default: a fresh build). Then the same with the
 # trait ServiceLifecycle. Writes "passed failed skipped" to the file COUNTS.
 set -uo pipefail
@@ -36,7 +36,7 @@ git -C "$work/regdns" init --quiet --initial-branch=main
 git -C "$work/regdns" add --all
 git -C "$work/regdns" -c user.name=regdns -c user.email=regdns@localhost commit --quiet --message 'The sources'
 
-awk '/^```swift/ { inside = 1; next } /^```/ { if (inside) exit } inside' docs/swift-client.md |
+awk '/^```swift/ { inside = 1; next } /^```/ { if (inside) exit } inside' docs/guides/swift-client.md |
     sed "s|file:///srv/regdns|file://$work/regdns|" >"$work/web/Package.swift"
 cp Tests/RegistryClientTests/Tutorial.swift "$work/web/Sources/web"
 cat >"$work/web/Sources/web/main.swift" <<'SWIFT'

@@ -26,7 +26,7 @@ done
 install --mode=644 packaging/sysusers.conf "$to/lib/sysusers.d/regdns.conf"
 install --mode=644 packaging/resolvers/* "$to/share/regdns"
 install --mode=644 README.md CHANGELOG.md "$to/share/doc/regdns"
-install --mode=644 docs/*.md docs/*.svg "$to/share/doc/regdns/docs"
+(cd docs && find . -type f -exec install -D --mode=644 {} "$to/share/doc/regdns/docs/{}" \;)
 
 scripts/manual.py "$binary" "$to/share/man" "$date"
 # Called by these names it takes the command lines of the programs that it replaces.

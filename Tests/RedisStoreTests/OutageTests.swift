@@ -53,7 +53,7 @@ import Testing
         try await fixture.untilLive()
     }
 
-    /// The user of docs/redis-store.md.
+    /// The user of docs/guides/external-stores.md.
     private static let user =
         "user regdns on >s3cret ~reg:ns:* resetchannels &__keyevent@0__:* -@all +get +set +del +mget +scan +pttl "
         + "+multi +exec +subscribe +hello +auth"

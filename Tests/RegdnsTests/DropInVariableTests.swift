@@ -13,9 +13,9 @@ struct DropInVariableTests {
 
     // MARK: All of them
 
-    /// Rows of the table in docs/settings.md: the variables of the first column, and the text of the second.
+    /// Rows of the table in docs/reference/configuration.md: the variables of the first column, and the text of the second.
     private func rows() throws -> [(variables: [String], text: String)] {
-        let page = TestFiles.tests.deletingLastPathComponent().appending(path: "docs/settings.md")
+        let page = TestFiles.tests.deletingLastPathComponent().appending(path: "docs/reference/configuration.md")
         let lines = try String(contentsOf: page, encoding: .utf8).split(separator: "\n")
         return lines.compactMap { line in
             let cells = line.split(separator: "|").map(String.init)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import regdns
 
-/// docs/output.md is what scripts rely on: every command is run, and what it prints is compared with its table there.
+/// docs/reference/cli-json.md is what scripts rely on: every command is run, and what it prints is compared with its table there.
 @Suite("The page about JSON output", .timeLimit(.minutes(3)))
 struct OutputPageTests {
     private struct Member {
@@ -15,7 +15,7 @@ struct OutputPageTests {
 
     /// By command, then by member.
     private static func page() throws -> [String: [String: Member]] {
-        let page = TestFiles.tests.deletingLastPathComponent().appending(path: "docs/output.md")
+        let page = TestFiles.tests.deletingLastPathComponent().appending(path: "docs/reference/cli-json.md")
         var commands: [String: [String: Member]] = [:]
         var command = ""
         for line in try String(contentsOf: page, encoding: .utf8).split(separator: "\n") {

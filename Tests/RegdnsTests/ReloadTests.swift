@@ -63,7 +63,8 @@ struct ReloadTests {
         let names = SettingTable.all.filter(\.isReloadable).map(\.name).sorted()
         #expect(names == Self.others("").keys.sorted())
         let page = try String(
-            contentsOf: TestFiles.tests.deletingLastPathComponent().appending(path: "docs/settings.md"), encoding: .utf8
+            contentsOf: TestFiles.tests.deletingLastPathComponent().appending(path: "docs/reference/configuration.md"),
+            encoding: .utf8
         )
         let section = page.split(separator: "\n## ").first { $0.hasPrefix("Change without a restart") } ?? ""
         let named = section.split(separator: "All others").first?.matches(of: /`--([a-z-]+)`/).map { String($0.1) }

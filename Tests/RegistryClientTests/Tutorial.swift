@@ -1,4 +1,4 @@
-// The code of docs/swift-client.md, which a test compares with the page. `scripts/elsewhere.sh` builds it in a package
+// The code of docs/guides/swift-client.md, which a test compares with the page. `scripts/elsewhere.sh` builds it in a package
 // that depends on this one.
 import DNSWire
 import RegistryClient

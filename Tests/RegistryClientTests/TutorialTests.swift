@@ -5,7 +5,7 @@ import ServiceLifecycle
 import Synchronization
 import Testing
 
-@Suite("docs/swift-client.md", .timeLimit(.minutes(1)))
+@Suite("docs/guides/swift-client.md", .timeLimit(.minutes(1)))
 struct TutorialTests {
     private static func text(_ path: String) throws -> String {
         let root = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
@@ -19,7 +19,7 @@ struct TutorialTests {
     @Test("Its code is the code that is compiled")
     func code() throws {
         let compiled = Self.lines(try Self.text("Tests/RegistryClientTests/Tutorial.swift")).joined(separator: "\n")
-        let parts = try Self.text("docs/swift-client.md").components(separatedBy: "```swift\n").dropFirst()
+        let parts = try Self.text("docs/guides/swift-client.md").components(separatedBy: "```swift\n").dropFirst()
         let blocks = parts.compactMap { $0.components(separatedBy: "\n```").first }
         #expect(blocks.count > 8)
         // The first one is the manifest that Tests/Elsewhere uses.

@@ -3,7 +3,7 @@ import Testing
 /// What log lines carry beside their message is a table of the manual, for people who search and for programs.
 @Suite("Keys of log lines")
 struct LogKeyTests {
-    private static let page = "docs/logging.md"
+    private static let page = "docs/reference/metrics-and-logs.md"
 
     /// Keys of dictionaries that are given to loggers, by the files that have them.
     static func keys(in files: [SourceTree.File]) -> [String: Set<String>] {
@@ -45,7 +45,7 @@ struct LogKeyTests {
 
     /// The first column of the page's tables of keys.
     private static var documented: Set<String> {
-        let text = SourceTree.files(below: "docs", ending: ["logging.md"]).first?.text ?? ""
+        let text = SourceTree.files(below: "docs", ending: ["metrics-and-logs.md"]).first?.text ?? ""
         let tables = text.split(separator: "\n## Keys\n").last ?? ""
         let cells = tables.split(separator: "\n").filter { $0.hasPrefix("| `") }.compactMap {
             $0.split(separator: "|").first

@@ -1,9 +1,9 @@
-# Three nodes that hold the same registrations. docs/containers.md says how to start and use them.
+# Three nodes that hold the same registrations. docs/guides/docker.md says how to start and use them.
 x-node: &node
   image: ${REGDNS_IMAGE:-regdns:latest}
   environment:
     REGDNS_GOSSIP: 0.0.0.0:7946
-    REGDNS_GOSSIP_KEY: ${GOSSIP_KEY:?make one first, as docs/containers.md says}
+    REGDNS_GOSSIP_KEY: ${GOSSIP_KEY:?make one first, as docs/guides/docker.md says}
     REGDNS_JOIN: n1,n2,n3
   restart: unless-stopped
   read_only: true

@@ -1,4 +1,4 @@
-# The image of regdns: 'make image' builds it, docs/containers.md says how it is used.
+# The image of regdns: 'make image' builds it, docs/guides/docker.md says how it is used.
 # scripts/image.py reads the instructions behind the last COPY as well, for the archive that it makes without an engine.
 FROM swift:6.2-bookworm AS build
 WORKDIR /source

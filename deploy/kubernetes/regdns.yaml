@@ -1,4 +1,4 @@
-# Three nodes of regdns that answer for the services of all namespaces. docs/kubernetes.md says how to start and use them.
+# Three nodes of regdns that answer for the services of all namespaces. docs/guides/kubernetes.md says how to start and use them.
 apiVersion: v1
 kind: Namespace
 metadata: {name: regdns}

@@ -1,5 +1,5 @@
 # Alerts for regdns: `rule_files: [alerts.yaml]` in prometheus.yml. `critical` is worth waking somebody, `warning` can
-# wait until morning. What each means and what to do: docs/monitoring.md, at the heading that `runbook` names.
+# wait until morning. What each means and what to do: docs/guides/monitoring.md, at the heading that `runbook` names.
 groups:
   - name: regdns
     rules:
@@ -10,7 +10,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} is gone or hangs
           description: It has not answered /metrics for two minutes. Restart it, and keep its log.
-          runbook: docs/monitoring.md#regdnsdown
+          runbook: docs/guides/monitoring.md#regdnsdown
 
       - alert: RegdnsNotReady
         expr: regdns_ready == 0
@@ -19,7 +19,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} is not ready
           description: It runs and should get no traffic. /readyz of the node gives the reasons.
-          runbook: docs/monitoring.md#regdnsnotready
+          runbook: docs/guides/monitoring.md#regdnsnotready
 
       - alert: RegdnsServfail
         expr: |
@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} answers {{ $value | humanize }} questions a second with SERVFAIL
           description: More than one in twenty questions that it should answer itself fails.
-          runbook: docs/monitoring.md#regdnsservfail
+          runbook: docs/guides/monitoring.md#regdnsservfail
 
       - alert: RegdnsDataFailing
         expr: regdns_data_failing == 1
@@ -39,7 +39,7 @@ groups:
         annotations:
           summary: The disk of regdns at {{ $labels.instance }} takes no writes
           description: Registrations are refused, heartbeats and the DNS go on. Look at the disk of --data-dir.
-          runbook: docs/monitoring.md#regdnsdatafailing
+          runbook: docs/guides/monitoring.md#regdnsdatafailing
 
       - alert: RegdnsStoreStale
         expr: regdns_store_stale_seconds > 60
@@ -48,7 +48,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} has lost its store {{ $value | humanizeDuration }} ago
           description: The DNS answers from the last copy, writes fail. Look at the etcd cluster or Redis of --store.
-          runbook: docs/monitoring.md#regdnsstorestale
+          runbook: docs/guides/monitoring.md#regdnsstorestale
 
       - alert: RegdnsLeasesEnd
         expr: |
@@ -58,7 +58,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} registrations of regdns at {{ $labels.instance }} have ended within 5 minutes"
           description: A fifth of all leases ran out without a heartbeat. Services are down, or cannot reach regdns.
-          runbook: docs/monitoring.md#regdnsleasesend
+          runbook: docs/guides/monitoring.md#regdnsleasesend
 
       - alert: RegdnsClock
         expr: abs(regdns_replication_clock_offset_seconds) > 3
@@ -67,7 +67,7 @@ groups:
         annotations:
           summary: The clock of regdns at {{ $labels.instance }} is {{ $value | humanizeDuration }} off
           description: From 5 seconds on the node refuses writes. Look at its time service.
-          runbook: docs/monitoring.md#regdnsclock
+          runbook: docs/guides/monitoring.md#regdnsclock
 
       - alert: RegdnsMembersLost
         expr: |
@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} misses {{ $value }} members of its cluster
           description: They died or cannot be reached, and have not come back. `regdns members` names them.
-          runbook: docs/monitoring.md#regdnsmemberslost
+          runbook: docs/guides/monitoring.md#regdnsmemberslost
 
       - alert: RegdnsGossipKeys
         expr: sum by (job, instance) (increase(regdns_gossip_decrypt_failures_total[10m])) > 2
@@ -86,7 +86,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} cannot read gossip
           description: Somebody gossips with a key that this node does not have, or without one.
-          runbook: docs/monitoring.md#regdnsgossipkeys
+          runbook: docs/guides/monitoring.md#regdnsgossipkeys
 
       - alert: RegdnsDiverged
         expr: increase(regdns_replication_divergence_total[1h]) > 2
@@ -94,7 +94,7 @@ groups:
         annotations:
           summary: The registry of regdns at {{ $labels.instance }} keeps differing from the others'
           description: Each difference is mended, but there should be none. Keep the logs of the nodes.
-          runbook: docs/monitoring.md#regdnsdiverged
+          runbook: docs/guides/monitoring.md#regdnsdiverged
 
       - alert: RegdnsForwardersFail
         expr: |
@@ -105,7 +105,7 @@ groups:
         annotations:
           summary: The forwarders of regdns at {{ $labels.instance }} do not answer
           description: More than half of the queries to them fail. Names of others are answered late or not at all.
-          runbook: docs/monitoring.md#regdnsforwardersfail
+          runbook: docs/guides/monitoring.md#regdnsforwardersfail
 
       - alert: RegdnsSourceLost
         expr: regdns_catalog_connected == 0
@@ -114,7 +114,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} cannot follow {{ $labels.source }}
           description: What the source brought stays as it was; what changes there is not seen.
-          runbook: docs/monitoring.md#regdnssourcelost
+          runbook: docs/guides/monitoring.md#regdnssourcelost
 
       - alert: RegdnsCertificateEnds
         expr: regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
@@ -122,7 +122,7 @@ groups:
         annotations:
           summary: The certificate of regdns at {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
           description: Then clients refuse the HTTP and the etcd port. Files that are replaced are read by themselves.
-          runbook: docs/monitoring.md#regdnscertificateends
+          runbook: docs/guides/monitoring.md#regdnscertificateends
 
       - alert: RegdnsDropping
         expr: |
@@ -134,7 +134,7 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} leaves work undone, as its queues are full
           description: The panel "Refused and dropped" of the dashboard says which.
-          runbook: docs/monitoring.md#regdnsdropping
+          runbook: docs/guides/monitoring.md#regdnsdropping
 
       - alert: RegdnsSlow
         expr: |
@@ -145,4 +145,4 @@ groups:
         annotations:
           summary: regdns at {{ $labels.instance }} takes {{ $value | humanizeDuration }} for its own names
           description: One answer in a hundred takes longer than that; it should be far below a millisecond.
-          runbook: docs/monitoring.md#regdnsslow
+          runbook: docs/guides/monitoring.md#regdnsslow

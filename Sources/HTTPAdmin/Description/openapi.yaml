@@ -1,4 +1,4 @@
-# The description of the native API. scripts/describe-api.py writes it into the binary and into docs/api-reference.md.
+# The description of the native API. scripts/describe-api.py writes it into the binary and into docs/reference/http-api-routes.md.
 # What begins with x- is shared here, and is in neither.
 openapi: 3.1.0
 info:

@@ -31,9 +31,9 @@ def rules(check, _):
     names = re.findall(r"alert: (\w+)", read(ALERTS))
     fired = set(re.findall(r'alertname="(\w+)"', read(ALERTS_TEST)))
     check("each alert is fired by a test", set(names) == fired, set(names) ^ fired)
-    page = read(f"{ROOT}/docs/monitoring.md")
+    page = read(f"{ROOT}/docs/guides/monitoring.md")
     missing = [name for name in names if f"### {name}\n" not in page or f"#{name.lower()}\n" not in read(ALERTS)]
-    check("each alert has its heading in docs/monitoring.md", not missing, missing)
+    check("each alert has its heading in docs/guides/monitoring.md", not missing, missing)
 
 
 class Prometheus:
