@@ -1,3 +1,4 @@
+import Basics
 import Foundation
 import HTTPClient
 import JSON
@@ -78,6 +79,32 @@ struct LosslessTransferTests {
         for (before, after) in zip(try await views(first), try await views(second)) { #expect(before == after) }
         let again = try await second.run("import", file).output
         #expect(again.contains(#""new":0,"replaced":0"#), "\(again)")
+    }
+
+    @Test("A contested instance ID stays with the key that held it")
+    func contestedIDs() async throws {
+        let (first, second) = (try await RunningServer(), try await RunningServer())
+        let ids = (0..<20).map { "id\($0)" }
+        for (index, id) in ids.enumerated() {
+            let value = PercentText.encode(
+                Array(#"{"host":"10.0.0.1","service":"s","id":"\#(id)"}"#.utf8), where: PercentText.isUnreserved)
+            for name in index.isMultiple(of: 2) ? ["a", "b"] : ["b", "a"] {
+                let path = "/v2/keys/skydns/local/skydns/\(id)/\(name)"
+                try await send(first.http, .PUT, "\(path)?value=\(String(decoding: value, as: UTF8.self))")
+            }
+        }
+        func holders(_ server: RunningServer) async throws -> [String] {
+            let list = try await send(server.http, .GET, "/api/v1/instances")
+            let instances = try #require(JSONValue.parse(Array(list.utf8)).member("instances")?.arrayValue)
+            return instances.map { "\($0.member("id")?.line ?? "") \($0.member("key")?.line ?? "")" }.sorted()
+        }
+        let expected = try await holders(first)
+        #expect(expected.contains(#""id1" "/skydns/local/skydns/id1/a""#))
+
+        let folder = try TemporaryFolder()
+        let imported = try await second.run("import", try folder.write("export", try await first.run("export").output))
+        #expect(imported.status == 0, "\(imported)")
+        #expect(try await holders(second) == expected)
     }
 
     @Test("Files of earlier versions import, with any status, and as Windows editors save them")

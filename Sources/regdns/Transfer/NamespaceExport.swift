@@ -38,18 +38,24 @@ struct NamespaceExport {
         for session in ofConsul.compactMap(consul.exportedSession) {
             try await take(TransferEntry(kind: .consulSession(session)))
         }
-        for entry in registrations where entry.storedValue == nil && (includesSources || !entry.isFromCatalog) {
-            if let instance = try await instance(entry) { try await take(instance) }
-        }
+        // The entry written last holds a contested instance ID, so those that lost one are exported first.
+        try await instancesAndKeys(registrations.filter(\.hasLostItsID), take)
+        try await instancesAndKeys(registrations.filter { !$0.hasLostItsID }, take)
         if let outside {
             try await keys(outsideKeys.filter { !$0.key.starts(with: registry.layout.prefixBytes) }, in: outside, take)
         }
-        try await keys(registrations.filter { $0.storedValue != nil && !isAlias($0) }, in: registry, take)
         try await keys(ofConsul.filter { ConsulDoor.isKV($0.key) }, in: registry, take)
         for (path, expiry) in directories {
             let seconds = expiry.map { Self.seconds($0 &- clock.unixMilliseconds()) }
             try await take(TransferEntry(kind: .directory(path), lease: .init(seconds: seconds)))
         }
+    }
+
+    private func instancesAndKeys(_ entries: [Entry], _ take: (TransferEntry) async throws -> Void) async throws {
+        for entry in entries where entry.storedValue == nil && (includesSources || !entry.isFromCatalog) {
+            if let instance = try await instance(entry) { try await take(instance) }
+        }
+        try await keys(entries.filter { $0.storedValue != nil && !isAlias($0) }, in: registry, take)
     }
 
     private static func entries(_ registry: Registry, _ namespace: Namespace) -> [Entry] {
@@ -141,6 +147,11 @@ struct NamespaceExport {
 
     /// Rounded up, and at least 1.
     private static func seconds(_ milliseconds: Int64) -> Int64 { (max(1, milliseconds) - 1) / 1_000 + 1 }
+}
+
+extension Entry {
+    /// Whether the value names an instance ID that another entry holds.
+    fileprivate var hasLostItsID: Bool { derivedIdentity != nil && registration?.instance?.id.isEmpty == false }
 }
 
 extension InstanceAttributes {

@@ -77,7 +77,8 @@ struct RegistryImport {
     /// - Parameter progress: told after each line how many octets have been read.
     mutating func run(_ lines: inout LineReader, progress: (Int) -> Void) async throws {
         try await withThrowingTaskGroup(of: Sent.self) { group in
-            var underWay: Set<Int> = []
+            // The instance ID that each request in flight claims, by the identity of its entry.
+            var inFlight: [Int: String?] = [:]
             var lastKind = ""
             while let line = try await lines.next() {
                 progress(lines.octets)
@@ -86,10 +87,13 @@ struct RegistryImport {
                 // Entries depend on those of earlier kinds, such as a lock on its session.
                 let limit = entry.identity.kind == lastKind ? Self.requestsMax : 1
                 lastKind = entry.identity.kind
-                // Of two lines for one entry, the later one wins.
-                while underWay.count >= limit || underWay.contains(trace.identity) {
+                // Lines for the same entry or the same instance ID are written in order, so that the later one wins.
+                let claim = entry.claimedID
+                while inFlight.count >= limit || inFlight.keys.contains(trace.identity)
+                    || (claim != nil && inFlight.values.contains(claim))
+                {
                     guard let sent = try await group.next() else { break }
-                    underWay.remove(sent.identity)
+                    inFlight.removeValue(forKey: sent.identity)
                     try take(sent)
                 }
                 if let why = upload.refusal(of: entry, isDry: isDry) {
@@ -104,7 +108,7 @@ struct RegistryImport {
                     continue
                 }
                 tell(outcome, entry)
-                underWay.insert(trace.identity)
+                inFlight.updateValue(claim, forKey: trace.identity)
                 let upload = upload
                 group.addTask { await Self.send(entry, by: upload, trace.identity, line.number, outcome) }
             }

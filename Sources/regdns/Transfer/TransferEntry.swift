@@ -74,6 +74,15 @@ struct TransferEntry: Sendable {
         }
     }
 
+    /// The instance ID that the entry names. If several entries name one ID, the entry written last holds it.
+    var claimedID: String? {
+        switch kind {
+        case .instance: identity.names.last.map { String(decoding: $0, as: UTF8.self) }
+        case .key(let key): (try? JSONValue.parse(key.value))?.member("id")?.stringValue
+        case .definition, .directory, .consulNode, .consulSession: nil
+        }
+    }
+
     /// Replaces the lease, which detaches a key from its etcd v3 lease.
     mutating func replaceLease(with lease: Lease) {
         self.lease = lease
