@@ -64,6 +64,8 @@ let package = Package(
         .systemLibrary(name: "CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
         // Files in YAML: values with their places.
         .target(name: "YAML", dependencies: ["CYAML"]),
+        // Loads text files: size limits, encodings and line endings.
+        .target(name: "TextFiles"),
         // Signed tokens: whose they are.
         .target(name: "Tokens", dependencies: ["JSON", "Basics", "Cryptography", "RegistryStore"]),
         // The registry on a disk, over restarts.
@@ -208,7 +210,7 @@ let package = Package(
         .target(
             name: "Replication",
             dependencies: [
-                "Cryptography", "DNSClient", "DNSWire", "Memberlist", "Basics", "RegistryStore",
+                "Cryptography", "DNSClient", "DNSWire", "Memberlist", "Basics", "RegistryStore", "TextFiles",
                 .product(name: "DequeModule", package: "swift-collections"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -222,7 +224,7 @@ let package = Package(
                 "HTTPClient",
                 "HTTPServer", "EtcdAPI", "EtcdStore", "Eureka", "Cryptography", "Memberlist", "Persistence",
                 "Publishing", "RegistryClient", "Replication",
-                "TLS", "Tokens", "RESP", "RedisStore", "YAML",
+                "TLS", "Tokens", "RESP", "RedisStore", "TextFiles", "YAML",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
@@ -409,12 +411,13 @@ let package = Package(
                 "Eureka", "GRPC", "HTTPAdmin", "Dashboard",
                 "HTTPClient", "HTTPServer", "Memberlist", "Publishing", "RESP", "RegdnsTestKit", "RegistryStore",
                 "RegistryClient", "Replication",
-                "Tokens",
+                "TextFiles", "Tokens",
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
+        .testTarget(name: "TextFilesTests", dependencies: ["TextFiles"]),
         .testTarget(name: "YAMLTests", dependencies: ["RegdnsTestKit", "YAML"]),
         .testTarget(name: "TidyTests"),
     ]

@@ -77,7 +77,7 @@ struct DefinitionTests {
         let server = try await RunningServer()
         for (arguments, status, words) in [
             ([], 2, "there is no definition"), (["{}", "--file", "x"], 2, "given twice"),
-            (["/nowhere.json"], 2, "'/nowhere.json': does not exist"), (["/"], 2, "is a folder"),
+            (["/nowhere.json"], 2, "'/nowhere.json': does not exist"), (["/"], 2, "is a directory"),
             ([#"{"content_hash":5}"#], 1, "content_hash: expected a string, got 5"), (["{"], 1, "body at byte 1"),
             // Standard input is empty.
             (["-"], 1, "body at byte 0"),

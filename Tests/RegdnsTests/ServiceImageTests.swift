@@ -161,7 +161,7 @@ struct ServiceImageTests {
             ("missing", "conf.json:2: FOLDER/missing does not exist"),
             ("../secret", "conf.json:2: '../secret' is not in the folder that files come from"),
             ("/", "conf.json:2: '/' is not in the folder"),
-            ("inner", "conf.json:2: FOLDER/inner is a folder"),
+            ("inner", "conf.json:2: FOLDER/inner is a directory"),
             ("./Dockerfile", "conf.json:2: 'Dockerfile' is a file that the build makes itself"),
         ])
     func missing(_ source: String, _ words: String) throws {

@@ -229,7 +229,7 @@ struct SettingValuesTests {
             ),
             (
                 ["auth": ["trusted"], "operator-token-file": ["/dev/null"]],
-                "regdns: --operator-token-file /dev/null: is a device, no ordinary file; "
+                "regdns: --operator-token-file /dev/null: is a device, not a regular file; "
                     + "name a file that holds the secret alone; 'regdns keygen token' makes one"
             ),
             (
@@ -292,7 +292,7 @@ struct SettingValuesTests {
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-ca": ["/"]],
-                "regdns: --store-ca /: is a folder; name a PEM file that this user may read"
+                "regdns: --store-ca /: is a directory; name a PEM file that this user may read"
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-ca": ["/etc/hostname"]],

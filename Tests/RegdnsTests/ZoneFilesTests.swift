@@ -205,8 +205,8 @@ struct ZoneFilesTests {
     /// A file that cannot be served, with what `check-config` and the log say of it.
     static let broken: [(make: @Sendable (TemporaryFolder) throws -> Void, why: String)] = [
         ({ _ = try $0.write("bad.test.zone", zone(www: 300)) }, "bad.test.zone:5: A data is '192.0.2.300', expected "),
-        ({ try link("bad.test.zone", to: "nowhere", in: $0) }, "bad.test.zone: is a link to nowhere, which cannot be "),
-        ({ try makePipe("bad.test.zone", in: $0) }, "bad.test.zone: is a pipe, no ordinary file"),
+        ({ try link("bad.test.zone", to: "nowhere", in: $0) }, "bad.test.zone: is a link to nowhere, which does not "),
+        ({ try makePipe("bad.test.zone", in: $0) }, "bad.test.zone: is a pipe, not a regular file"),
         ({ _ = try $0.write("db.any", "$ORIGIN bad.test.\n" + zone(www: 1) + "www CNAME a\n") }, "db.any:7: "),
     ]
 
