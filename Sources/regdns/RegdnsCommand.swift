@@ -5,23 +5,34 @@ import Glibc
 struct RegdnsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "regdns",
-        abstract: "A service registry that the DNS answers.",
-        discussion: """
-            Register services over HTTP or etcd's API, resolve them with any DNS client.
-            Start a server with 'regdns serve'; the other verbs talk to a running one.
+        abstract: "A service registry with a built-in DNS server.",
+        discussion: CommandHelp.discussion(
+            """
+            Register services over HTTP and resolve them with any DNS client. 'regdns serve' starts a server, and \
+            most other commands connect to a running one.
+
+            regdns also accepts the command lines of the programs that it replaces: \
+            \(ReplacedProgram.allCases.map(\.rawValue).joined(separator: ", ")). See 'regdns help registrator', \
+            for example.
             """,
+            examples: "regdns serve", "regdns add web 10.0.0.5:8080 --lease never", "regdns lookup web.skydns.local"),
         version: Version.text,
         groupedSubcommands: [
+            CommandGroup(name: "Server", subcommands: [ServeCommand.self, CheckConfigCommand.self]),
             CommandGroup(
-                name: "Server", subcommands: [ServeCommand.self, CheckConfigCommand.self, KeygenCommand.self]),
-            CommandGroup(
-                name: "Client",
+                name: "Service",
                 subcommands: [
                     AddCommand.self, GetCommand.self, ListCommand.self, DeleteCommand.self, WatchCommand.self,
-                    LookupCommand.self, DefineCommand.self, DescribeCommand.self, DefinitionsCommand.self,
-                    UndefineCommand.self, ExportCommand.self, ImportCommand.self, TopCommand.self, StatusCommand.self,
-                    MembersCommand.self, ReadyCommand.self, KeysCommand.self,
+                    LookupCommand.self,
                 ]),
+            CommandGroup(
+                name: "Definition",
+                subcommands: [DefineCommand.self, DescribeCommand.self, DefinitionsCommand.self, UndefineCommand.self]),
+            CommandGroup(
+                name: "Monitoring",
+                subcommands: [StatusCommand.self, ReadyCommand.self, TopCommand.self, MembersCommand.self]),
+            CommandGroup(name: "Data", subcommands: [ExportCommand.self, ImportCommand.self]),
+            CommandGroup(name: "Security", subcommands: [KeygenCommand.self, KeysCommand.self]),
         ])
 }
 
@@ -45,7 +56,7 @@ enum Main {
     static func arguments(_ line: [String]) throws(UserError) -> [String] {
         guard !line.isEmpty else {
             throw UserError(
-                what: "/proc", why: "is not mounted, and the command line is read from there",
+                what: "/proc", why: "is not mounted, and regdns reads its command line from there",
                 remedy: "mount it with 'mount -t proc proc /proc'")
         }
         return Array(line.dropFirst())
@@ -83,17 +94,17 @@ enum Main {
         if !verb.isEmpty, !verbs.contains(verb), verb == arguments.first {
             let nearest = EditDistance.meant(verb, among: verbs)
             let failure = UserError(
-                what: "command line", why: "\(PlainText.quoted(verb)) is no verb",
-                remedy: nearest + "'regdns --help' lists all")
+                what: "command line", why: "\(PlainText.quoted(verb)) is not a regdns command",
+                remedy: nearest + "see 'regdns --help'")
             StandardStreams.complain(failure.description)
             return ExitStatus.usage.rawValue
         }
         let (path, below) = RegdnsCommand.path(arguments)
         let help = "'\((["regdns"] + path + ["--help"]).joined(separator: " "))'"
-        var why = RegdnsCommand.message(for: error).split(separator: "\n").first.map(String.init) ?? "cannot be read"
+        var why = RegdnsCommand.message(for: error).split(separator: "\n").first.map(String.init) ?? "cannot be parsed"
         var remedy = "see \(help)"
         if let mark = why.firstRange(of: ". Did you mean ") {
-            remedy = "did you mean \(why[mark.upperBound...]) \(help) has them all"
+            remedy = "did you mean \(why[mark.upperBound...]) see \(help)"
             why = String(why[..<mark.lowerBound])
         } else if let next = arguments.dropFirst(path.count).first, arguments.starts(with: path), !below.isEmpty {
             remedy = EditDistance.meant(next, among: below) + remedy

@@ -49,15 +49,15 @@ extension UserError {
         func says(_ words: String...) -> Bool { words.contains { why.lowercased().contains($0) } }
         let remedy =
             if says("permission", "permitted") {
-                "ports below 1024 need the capability CAP_NET_BIND_SERVICE, which 'setcap cap_net_bind_service=+ep "
-                    + "\(ProcessFacts.binary)' or AmbientCapabilities= of systemd gives; or choose another port with "
+                "ports below 1024 need the CAP_NET_BIND_SERVICE capability: run 'setcap cap_net_bind_service=+ep "
+                    + "\(ProcessFacts.binary)', set AmbientCapabilities= in the systemd unit, or choose another port with "
                     + flag
             } else if says("cannot assign", "no such address", "no interface") {
                 "choose an address of this machine with \(flag)"
             } else if says("invalid argument"), address.hasPrefix("[fe80:"), !address.contains("%") {
                 "a link-local address needs its interface, as in \(flag) '[fe80::1%eth0]:PORT'"
             } else {
-                "stop what uses it, or choose another address with \(flag)"
+                "stop the process that uses it, or choose another address with \(flag)"
             }
         return UserError(what: "\(flag) \(address)", why: why, remedy: remedy)
     }

@@ -8,24 +8,29 @@ package struct ServerLink: Sendable {
     package let address: ServerAddress
     /// From connecting to the last octet of a reply.
     package var deadline: Duration
+    /// The namespace that every request selects with the `X-Regdns-Namespace` header. Nil sends no header.
+    package var namespace: String?
 
     private let token: String?
+    private let namespace: String?
     private let name: String
     private let agent: HTTPAgent
     private let turns: Turns
 
     /// - Parameters:
     ///   - token: sent as a bearer; nil sends none.
+    ///   - namespace: sent as `X-Regdns-Namespace`; nil sends no such header. Validate it with `isNamespace`.
     ///   - tls: for a server with `https`.
     ///   - connections: for requests at one time, which are kept for the next ones; further requests wait. 0: there is
     ///     a new one for each request.
     ///   - name: what it calls itself in `User-Agent`.
     package init(
-        _ address: ServerAddress, token: String?, tls: ClientTLS?, deadline: Duration, connections: Int,
-        name: String = "regdns-client"
+        _ address: ServerAddress, token: String?, namespace: String? = nil, tls: ClientTLS?, deadline: Duration,
+        connections: Int, name: String = "regdns-client"
     ) {
         self.address = address
         self.token = token
+        self.namespace = namespace
         self.name = name
         self.deadline = deadline
         agent = HTTPAgent(address.origin, tls: tls, settings: HTTPAgent.Settings(keptMax: max(0, connections)))
@@ -35,6 +40,13 @@ package struct ServerLink: Sendable {
     /// Whether a text can be sent as a token.
     package static func isToken(_ text: String) -> Bool {
         !text.isEmpty && !text.contains { $0.isNewline || !$0.isASCII }
+    }
+
+    /// Whether a namespace name can be sent in a header unchanged: HTTP strips leading and trailing spaces.
+    package static func isNamespace(_ text: String) -> Bool {
+        let bytes = text.utf8
+        return !bytes.isEmpty && bytes.first != 0x20 && bytes.last != 0x20
+            && !bytes.contains { $0 < 0x20 || $0 == 0x7f }
     }
 
     /// Requests and connections since the start.
@@ -82,6 +94,8 @@ package struct ServerLink: Sendable {
     ) -> HTTPRequest {
         var request = HTTPRequest(method, address.prefix + path, headers: ["User-Agent": name], body: body)
         if let token { request.credentials.add(name: "Authorization", value: "Bearer \(token)") }
+        if let namespace { request.credentials.add(name: "X-Regdns-Namespace", value: namespace) }
+        if let namespace { request.headers.add(name: "X-Regdns-Namespace", value: namespace) }
         if body != nil { request.headers.add(name: "Content-Type", value: type) }
         return request
     }

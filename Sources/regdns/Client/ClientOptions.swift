@@ -2,42 +2,49 @@ import ArgumentParser
 import HTTPClient
 import RegistryClient
 
-/// What all client verbs take.
+/// The options that all client commands share.
 struct ClientOptions: ParsableArguments {
     @Option(
         name: .customLong("server"),
         help: ArgumentHelp(
-            "The server; several, repeated or comma separated, are tried in turn (default: \(ServerURL.defaultText); "
-                + "environment: \(ClientVariables.server)).",
+            "Server URL (default: \(ServerURL.defaultText); environment: \(ClientVariables.server)). Repeat the "
+                + "option or separate URLs with commas to fail over between servers.",
             valueName: "URL"))
     var servers: [String] = []
 
-    @Option(help: ArgumentHelp("Token for the server (environment: \(ClientVariables.token)).", valueName: "TOKEN"))
+    @Option(help: ArgumentHelp("Bearer token (environment: \(ClientVariables.token)).", valueName: "TOKEN"))
     var token: String?
 
-    @Option(help: ArgumentHelp("Namespace, for servers that take its name as the token.", valueName: "NAME"))
+    @Option(help: ArgumentHelp("Read the bearer token from a file.", valueName: "FILE"), completion: .file())
+    var tokenFile: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Namespace to use with the operator token. Without a token, the name is sent as the token, for a server "
+                + "with --auth trusted.", valueName: "NS"))
     var namespace: String?
 
     @Option(
         help: ArgumentHelp(
-            "Authorities that the server's certificate has to come from, PEM (default: the system's; environment: "
+            "PEM CA bundle that verifies the server's certificate (default: the system's CAs; environment: "
                 + "\(ClientVariables.authorities)).", valueName: "FILE"), completion: .file())
     var cacert: String?
 
     @Option(
         help: ArgumentHelp(
-            "Certificate to show to the server, PEM (environment: \(ClientVariables.certificate)).", valueName: "FILE"),
+            "PEM client certificate (environment: \(ClientVariables.certificate)).", valueName: "FILE"),
         completion: .file())
     var cert: String?
 
     @Option(
         help: ArgumentHelp(
-            "Key of the certificate, PEM (default: in the certificate's file; environment: \(ClientVariables.key)).",
+            "PEM private key of the client certificate (default: the --cert file; environment: "
+                + "\(ClientVariables.key)).",
             valueName: "FILE"), completion: .file())
     var key: String?
 
     @Option(
-        help: ArgumentHelp("Form of the output (default: table on a terminal, else json).", valueName: "table|json"))
+        help: ArgumentHelp("Output format (default: table on a terminal, otherwise json).", valueName: "table|json"))
     var output: OutputFormat?
 
     var format: OutputFormat { output ?? .forThisTerminal }
@@ -51,16 +58,49 @@ struct ClientOptions: ParsableArguments {
         for text in named.split(separator: ",", omittingEmptySubsequences: false) {
             urls.append(try ServerURL(PlainText.trimmed(text) { $0.isWhitespace && !$0.isNewline }))
         }
-        let token = token ?? environment[ClientVariables.token].flatMap { $0.isEmpty ? nil : $0 }
-        if token != nil, namespace != nil {
+        if let namespace,
+            namespace.isEmpty || PlainText.trimmed(PlainText.oneLine(namespace), \.isWhitespace) != namespace
+        {
             throw UserError(
-                what: "--namespace", why: "a token is given too, and it says which namespace it is for",
-                remedy: "give one of the two")
+                what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace name",
+                remedy: "use a non-empty name without control characters or surrounding spaces")
         }
+        let token = try bearerToken()
         // With --auth trusted the namespace is the token, as in Amalgam8; the namespace default needs none.
         let bearer = token ?? (namespace == "default" ? nil : namespace)
-        return try APIClient(
+        let api = try APIClient(
             servers: urls, token: bearer, certificates: try .ofClient(authorities: cacert, certificate: cert, key: key))
+        return token == nil ? api : api.selecting(namespace: namespace)
+    }
+
+    /// The API for a command whose result is the same in every namespace.
+    ///
+    /// Without a token, `--namespace` is the credential for `--auth trusted`, so it remains accepted with a warning.
+    func nodeAPI(command: String) throws(UserError) -> APIClient {
+        guard namespace != nil else { return try api() }
+        let error = UserError(
+            what: "--namespace", why: "'regdns \(command)' is not limited to a namespace", remedy: "remove the option")
+        guard try bearerToken() == nil else { throw error }
+        StandardStreams.complain(error.description)
+        return try api()
+    }
+
+    /// The token from `--token`, `--token-file` or the environment.
+    private func bearerToken() throws(UserError) -> String? {
+        guard let tokenFile else {
+            return token ?? ProcessFacts.environment[ClientVariables.token].flatMap { $0.isEmpty ? nil : $0 }
+        }
+        guard token == nil else {
+            throw UserError(
+                what: "--token-file", why: "cannot be combined with --token", remedy: "use only one of them")
+        }
+        let text = String(decoding: try SecretFile(place: "--token-file", path: tokenFile).read(), as: UTF8.self)
+        guard ServerLink.isToken(text) else {
+            throw UserError(
+                what: "--token-file \(tokenFile)", why: "does not contain a valid token",
+                remedy: "put the token on a single line of ASCII text")
+        }
+        return text
     }
 }
 
@@ -88,14 +128,26 @@ extension APIClient {
     ///   - certificates: for servers with `https`.
     init(servers: [ServerURL], token: String?, certificates: CertificateFiles) throws(UserError) {
         if let token, !ServerLink.isToken(token) {
-            throw UserError(what: "--token", why: "it is no text for a header", remedy: "write it in one line of ASCII")
+            throw UserError(what: "--token", why: "is not a valid token", remedy: "use a single line of ASCII text")
         }
         // Read only where they are needed: the system's authorities are many.
         let tls = servers.contains { $0.origin.isSecure } ? try certificates.clientTLS() : nil
         let clients = servers.map { ServerClient(server: $0, token: token, tls: tls) }
         guard let first = clients.first else {
-            throw UserError(what: "--server", why: "names none", remedy: "write one like \(ServerURL.defaultText)")
+            throw UserError(
+                what: "--server", why: "no server is given", remedy: "use a URL such as \(ServerURL.defaultText)")
         }
         self.init(http: ServerPool(first, others: Array(clients.dropFirst())))
+    }
+
+    /// A client for the same servers whose requests select `namespace`. Nil selects the token's own namespace.
+    func selecting(namespace: String?) -> APIClient {
+        let current = http.current
+        let clients = ([current] + http.clients.filter { $0.server != current.server }).map { client in
+            var client = client
+            client.namespace = namespace
+            return client
+        }
+        return APIClient(http: ServerPool(clients[0], others: Array(clients.dropFirst())))
     }
 }

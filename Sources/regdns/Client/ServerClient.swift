@@ -13,13 +13,18 @@ struct ServerClient: Sendable {
     /// From connecting to the last octet of the reply.
     var deadline: Duration = .seconds(30)
 
+    /// The namespace that requests select with a header. Nil uses the token's own namespace.
+    var namespace: String?
+
     var link: ServerLink { link(connections: 0) }
 
     /// - Parameter connections: those that are kept for further requests.
     func link(connections: Int) -> ServerLink {
-        ServerLink(
+        var link = ServerLink(
             server.address, token: token, tls: tls, deadline: deadline, connections: connections,
             name: "regdns/\(Version.number)")
+        link.namespace = namespace
+        return link
     }
 
     /// Sends a request and reads the whole reply.
