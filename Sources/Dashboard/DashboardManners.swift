@@ -67,6 +67,7 @@ package struct DashboardManners: DoorManners {
         case .wrongMethod(let allowed): APIError(methods: allowed.map(\.text).joined(separator: ", "))
         case .contentType: APIError(.unsupportedMediaType, failed, detail: "expected a form")
         case .notReady: APIError.notReady
+        case .namespaceRejected(let error): error
         case .noRoute: APIError(.notFound, failed, detail: "there is no such page")
         default: APIError(.badRequest, failed, detail: "the request cannot be read")
         }

@@ -4,6 +4,9 @@ import RegistryStore
 /// The door as the whole of a listener.
 extension EtcdHTTPHandler: HTTPResponder {
     package func plan(_ head: HTTPCall) -> HTTPPlan {
+        guard head.headers[NamespaceHeader.name] == nil else {
+            return .answer(Self.rejection(NamespaceHeader.unsupported("use /v2/keys on the HTTP port")).reply.answer)
+        }
         switch pages?.decision(on: head) {
         case nil: return .read { call in begin(call).map(\.answer) }
         case .now(.refused(let refusal))?: return .answer(refusal.reply.answer)

@@ -3,6 +3,9 @@ import TLS
 extension RegdnsClient {
     /// What can be chosen of a client.
     public struct Settings: Sendable {
+        /// The namespace to use with the operator token; nil selects the token's own namespace, or `default` for the
+        /// operator token. With any other token, the server rejects a namespace that is not the token's own.
+        public var namespace: String?
         /// For servers with `https`.
         public var certificates = Certificates()
         /// How long a call may take, from connecting to the end of the answer. Where there are other servers to ask,

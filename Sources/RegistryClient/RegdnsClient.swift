@@ -44,12 +44,19 @@ public struct RegdnsClient: Sendable {
         for text in servers { addresses.append(try ServerAddress(text)) }
         if addresses.isEmpty { addresses.append(try ServerAddress(ServerAddress.usual)) }
         if let token, !ServerLink.isToken(token) {
-            throw RegdnsError(.badSettings, servers: [], why: "the token is no line of ASCII")
+            throw RegdnsError(.badSettings, servers: [], why: "the token must be a single line of ASCII text")
+        }
+        if let namespace = settings.namespace, !ServerLink.isNamespace(namespace) {
+            throw RegdnsError(
+                .badSettings, servers: [],
+                why: "the namespace must not be empty, contain control characters, or start or end with a space")
         }
         // Read only where they are needed: the system's authorities are many.
         let tls = addresses.contains { $0.origin.isSecure } ? try settings.certificates.clientTLS() : nil
         let links = addresses.map {
-            ServerLink($0, token: token, tls: tls, deadline: settings.deadline, connections: settings.connections)
+            ServerLink(
+                $0, token: token, namespace: settings.namespace, tls: tls, deadline: settings.deadline,
+                connections: settings.connections)
         }
         guard let first = links.first else { throw RegdnsError(.badAddress, servers: [], why: "no server is named") }
         self.init(first, others: Array(links.dropFirst()), settings: settings)

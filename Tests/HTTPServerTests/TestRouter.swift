@@ -51,7 +51,7 @@ struct TestManners: DoorManners {
         case .wrongMethod: .methodNotAllowed
         case .contentType: .unsupportedMediaType
         case .noCredentials, .malformedCredentials, .refusedCredentials: .unauthorized
-        case .operatorsOnly, .crossOrigin, .foreignHost: .forbidden
+        case .operatorsOnly, .crossOrigin, .foreignHost, .namespaceRejected: .forbidden
         case .unsupportedTransferCoding: .notImplemented
         case .quotaUsedUp: .tooManyRequests
         }

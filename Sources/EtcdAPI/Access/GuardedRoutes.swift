@@ -110,6 +110,7 @@ struct GuardedRoutes: Sendable {
 
     /// Throws when it may not call at all.
     private func caller(of call: GRPCCall, _ need: EtcdNeed) throws(GRPCStatus) -> Caller {
+        guard call.metadata("x-regdns-namespace") == nil else { throw .namespaceUnsupported }
         if case .operators = need, gate.isOperator(peer: call.peerAddress, field: { call.metadata($0) }) {
             return Caller()
         }
@@ -186,6 +187,8 @@ extension GRPCCall {
 
 extension GRPCStatus {
     static let permissionDenied = GRPCStatus(.permissionDenied, "etcdserver: permission denied")
+    fileprivate static let namespaceUnsupported = GRPCStatus(
+        .permissionDenied, "regdns: x-regdns-namespace is not supported here; use a token for that namespace")
     fileprivate static let userEmpty = GRPCStatus(.invalidArgument, "etcdserver: user name is empty")
     fileprivate static let invalidToken = GRPCStatus(.unauthenticated, "etcdserver: invalid auth token")
     fileprivate static let authenticationFailed = GRPCStatus(

@@ -51,6 +51,7 @@ package struct Amalgam8Manners: DoorManners {
         case .crossOrigin(let origin): APIError.crossOrigin(origin)
         case .foreignHost(let host): APIError.foreignHost(host)
         case .notReady: APIError.notReady
+        case .namespaceRejected(let error): error
         case .headTooLong(let bound):
             APIError(
                 .requestHeaderFieldsTooLarge, "Request header fields exceed \(bound) bytes",

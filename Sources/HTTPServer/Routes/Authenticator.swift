@@ -4,6 +4,8 @@ package import RegistryStore
 package enum AuthenticationVerdict: Sendable {
     /// The tenant the request acts for.
     case namespace(Namespace)
+    /// The operator token, which may act for any namespace (`NamespaceHeader`).
+    case `operator`
     /// Credentials are needed and none were given.
     case missing
     /// They are not good; ends a chain.

@@ -40,6 +40,8 @@ package enum RequestFault: Error {
     /// It concerns all tenants, and comes from somebody who is no operator. Without a token for them they have to be on
     /// this machine.
     case operatorsOnly(hasToken: Bool)
+    /// The `X-Regdns-Namespace` header is invalid, or names a namespace that the client may not use.
+    case namespaceRejected(APIError)
     /// The tenant has made as many requests as it may for now.
     case quotaUsedUp(retryAfterSeconds: Int)
 }

@@ -81,10 +81,16 @@ package final class Router: HTTPResponder {
             return plan(operation, for: .default, parameters, start)
         }
         let sight = operation.admitsOperators ? rules.sight(of: credentials, head) : .tenant
-        if sight == .all { return plan(operation, for: .default, parameters, start, sight) }
+        if sight == .all {
+            guard head.headers[NamespaceHeader.name] == nil else {
+                let error = NamespaceHeader.unsupported("use the ns query parameter")
+                return .answer(refusal(.namespaceRejected(error), of: head, operation, start))
+            }
+            return plan(operation, for: .default, parameters, start, sight)
+        }
         switch authenticator.authenticate(credentials) {
         case .now(let verdict):
-            switch namespace(verdict) {
+            switch namespace(verdict, head) {
             case .success(let namespace): return plan(operation, for: namespace, parameters, start, sight)
             case .failure(let refusal): return .answer(self.refusal(refusal.fault, of: head, operation, start))
             }
@@ -92,7 +98,7 @@ package final class Router: HTTPResponder {
             // The body comes meanwhile: it is short, and the issuer may be far.
             return .read { [self] call in
                 let answer: @Sendable () async -> HTTPAnswer = { [self] in
-                    switch namespace(await wait()) {
+                    switch namespace(await wait(), call) {
                     case .success(let namespace):
                         let invocation = Invocation(
                             call: call, namespace: namespace, parameters: parameters, sight: sight)
@@ -119,9 +125,21 @@ package final class Router: HTTPResponder {
 
     private struct Refusal: Error { let fault: RequestFault }
 
-    private func namespace(_ verdict: AuthenticationVerdict) -> Result<Namespace, Refusal> {
+    private func namespace(_ verdict: AuthenticationVerdict, _ call: HTTPCall) -> Result<Namespace, Refusal> {
         switch verdict {
+        case .operator:
+            // Operators do not use up a tenant's request quota.
+            do throws(APIError) {
+                return .success(try NamespaceHeader.value(in: call.headers) ?? .default)
+            } catch {
+                return .failure(Refusal(fault: .namespaceRejected(error)))
+            }
         case .namespace(let namespace):
+            do throws(APIError) {
+                try NamespaceHeader.check(call.headers, matches: namespace)
+            } catch {
+                return .failure(Refusal(fault: .namespaceRejected(error)))
+            }
             guard let quota = rules.quota, !quota.admits(namespace) else { return .success(namespace) }
             return .failure(Refusal(fault: .quotaUsedUp(retryAfterSeconds: 1)))
         case .missing: return .failure(Refusal(fault: .noCredentials))

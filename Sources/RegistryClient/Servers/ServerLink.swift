@@ -12,7 +12,6 @@ package struct ServerLink: Sendable {
     package var namespace: String?
 
     private let token: String?
-    private let namespace: String?
     private let name: String
     private let agent: HTTPAgent
     private let turns: Turns
@@ -95,7 +94,6 @@ package struct ServerLink: Sendable {
         var request = HTTPRequest(method, address.prefix + path, headers: ["User-Agent": name], body: body)
         if let token { request.credentials.add(name: "Authorization", value: "Bearer \(token)") }
         if let namespace { request.credentials.add(name: "X-Regdns-Namespace", value: namespace) }
-        if let namespace { request.headers.add(name: "X-Regdns-Namespace", value: namespace) }
         if body != nil { request.headers.add(name: "Content-Type", value: type) }
         return request
     }

@@ -72,7 +72,7 @@ struct UserAuthenticator: Authenticator {
         case .known(.user(let name)):
             guard let user = users.user(name), user.prefixes.isEmpty else { return .refused }
             return .namespace(Namespace(user.namespace))
-        case .known(.operators): return .namespace(.default)
+        case .known(.operators): return .operator
         case .refused: return .refused
         case .busy: return .unavailable
         }

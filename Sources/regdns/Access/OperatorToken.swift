@@ -2,8 +2,8 @@ import Cryptography
 import HTTPServer
 import Synchronization
 
-/// The operators' token. It is nobody's token for a namespace, so the chain of authenticators begins with it: else
-/// `trusted` would take it for a name, which others may see.
+/// The operator token. It comes first in the chain of authenticators, because `trusted` would otherwise treat it as a
+/// namespace name, which is not secret.
 final class OperatorToken: Authenticator {
     private let token: Mutex<SecretOctets>
 
@@ -18,6 +18,6 @@ final class OperatorToken: Authenticator {
 
     func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
         guard case .token(let text) = credentials, isSame(text) else { return .now(.notRecognised) }
-        return .now(.refused)
+        return .now(.operator)
     }
 }

@@ -35,6 +35,7 @@ private struct EtcdManners: DoorManners {
         switch fault {
         case .issuerAway: APIError(.serviceUnavailable, "etcdserver: request timed out", detail: "")
         case .operatorsOnly: APIError(.forbidden, "Insufficient credentials", detail: "")
+        case .namespaceRejected(let error): APIError(error.status, "\(error.message): \(error.detail)", detail: "")
         case .quotaUsedUp(let seconds):
             APIError(.tooManyRequests, "Too many requests", detail: "", retryAfterSeconds: seconds)
         default: APIError(.unauthorized, "Insufficient credentials", detail: "")
