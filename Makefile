@@ -5,18 +5,18 @@ SHELL := /bin/bash
 .PHONY: help run test test-long bench fuzz sim conformance lint format install package image
 
 help:
-	@echo 'make run          build the server, start it with the sample zone, say what to type next'
-	@echo 'make test         lint, format, tidy, build, tests, conformance suites'
-	@echo 'make test-long    what takes longer; writes Tests/long-results.md'
-	@echo 'make conformance  the conformance suites alone, against $$REGDNS or a fresh build'
-	@echo 'make bench        paired measurement beside the programs of its fields'
-	@echo 'make fuzz         parsers against random bytes'
-	@echo 'make sim          the simulated cluster with fresh seeds: SEEDS=n of them, 200 otherwise'
+	@echo 'make run          build regdns and start a server with the sample zone'
+	@echo 'make test         run the linters, unit tests and conformance suites'
+	@echo 'make test-long    run the slow tests and write Tests/long-results.md'
+	@echo 'make conformance  run only the conformance suites, against $$REGDNS or a new build'
+	@echo 'make bench        benchmark regdns against other DNS servers and registries'
+	@echo 'make fuzz         fuzz the parsers'
+	@echo 'make sim          run the cluster simulator with new random seeds (SEEDS=n, default 200)'
 	@echo 'make lint         lint Python and shell files, and type-check Python source'
-	@echo 'make format       format the sources in place'
-	@echo 'make image        the container image; .build/package/regdns-image.tar holds it'
-	@echo 'make install      the release binary with units, manual pages and completions to $$PREFIX (default /usr/local)'
-	@echo 'make package      the same as a package of Debian and as a tarball, in .build/package'
+	@echo 'make format       format the Swift sources in place'
+	@echo 'make image        build the container image as .build/package/regdns-image.tar'
+	@echo 'make install      install the binary, systemd units, man pages and completions in $$PREFIX (default /usr/local)'
+	@echo 'make package      build a Debian package and a tarball in .build/package'
 
 run:
 	@scripts/run.sh

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # conformance.sh [COUNTS] [SUITE…]: runs the black-box suites of Tests/Conformance against $REGDNS (default: a fresh build
 # in $CONFIGURATION). Suites: skydns, amalgam8, openapi, redis, eureka, consul, docker, kubernetes, malformed, compliance,
-# etcd, cluster, crash, released, dashboard, monitoring, xdp, lab, archive, and by their names alone images, container and
-# engine, which start a Docker engine, and ssdp, which needs root.
+# etcd, cluster, crash, released, dashboard, monitoring, xdp, lab, manual, archive, and by their names alone images, container
+# and engine, which start a Docker engine, and ssdp, which needs root.
 # Writes "passed failed skipped" to the file COUNTS when one is given ("-" for none); the last line is
 # `N passed, N failed`.
 set -uo pipefail
@@ -12,7 +12,7 @@ counts=${1:--}
 suites=("$@")
 [ ${#suites[@]} -gt 0 ] ||
     suites=(skydns amalgam8 openapi redis eureka consul docker kubernetes malformed compliance etcd cluster crash
-        released dashboard monitoring xdp lab archive)
+        released dashboard monitoring xdp lab manual archive)
 scripts/install-test.sh || exit 2
 if [ -z "${REGDNS:-}" ]; then
     scripts/install-build.sh && scripts/build.sh --product regdns || exit 2
@@ -428,6 +428,18 @@ run_lab() {
         --regdns "$REGDNS" --nodes "${LAB_NODES:-3}" --seconds "$seconds" --lease "${LAB_LEASE:-4}" --seed "$seed"
     suite "lab: every API (REGDNS_SEED=${REGDNS_SEED:-1})" 300 "${privileged[@]}" "$python" -B \
         "$cases/lab/run_api_lab.py" --regdns "$REGDNS" --seed "${REGDNS_SEED:-1}"
+}
+
+# The commands and links in the README and the manual.
+run_manual() {
+    local reason runner=("$python" -B Tests/Manual/run.py)
+    if ! reason=$("${runner[@]}" --check 2>&1); then
+        echo "skipped the manual's commands: $reason"
+        skipped=$((skipped + 1))
+        runner+=(--links-only)
+    fi
+    suite "manual: its runner" 120 "$python" -B Tests/Manual/runner_test.py
+    suite manual 600 "${runner[@]}"
 }
 
 # The dashboard, in Chromium and without scripts.

@@ -4,7 +4,7 @@
 # small library for them, valgrind, and Python packages in a private environment.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-scripts/install-packages.sh python3 python3-venv curl bind9-dnsutils procps \
+scripts/install-packages.sh python3 python3-venv curl jq bind9-dnsutils procps \
     etcd-server etcd-client redis-server openssl protobuf-compiler serf strace iproute2 gcc libc6-dev nginx-light prometheus golang-go \
     fstrm-bin dnstap-ldns chromium lintian man-db systemd zsh valgrind
 # Made anew when the list of packages has changed.

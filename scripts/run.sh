@@ -1,34 +1,32 @@
 #!/usr/bin/env bash
-# Builds the server, starts it with the sample zone, and says what to type next.
+# Builds the server, prints commands to try, and serves the sample zone. With $REGDNS set, runs that binary instead.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-scripts/install-build.sh
-echo '== building regdns (the first build takes some minutes)'
-export CONFIGURATION=${CONFIGURATION:-release}
-scripts/build.sh --product regdns
-binary=.build/$CONFIGURATION/regdns
+binary=${REGDNS:-}
+if [ -z "$binary" ]; then
+    scripts/install-build.sh
+    echo '== Building regdns. The first build takes about 13 minutes of CPU time.'
+    export CONFIGURATION=${CONFIGURATION:-release}
+    scripts/build.sh --product regdns
+    binary=$PWD/.build/$CONFIGURATION/regdns
+fi
 
-cat <<'TEXT'
+cat <<TEXT
 
-== starting regdns; stop it with Ctrl-C. In another shell:
+== Starting regdns. Press Ctrl-C to stop it. Try these commands in a second terminal:
 
-  # register an instance of the service web; its lease is 60 seconds
-  curl -s http://127.0.0.1:8080/api/v1/instances -H 'Content-Type: application/json' -d \
-    '{"service_name":"web","endpoint":{"type":"http","value":"10.0.0.7:8000"},"tags":["v1"],"ttl":60}'
+  export PATH="$(dirname "$binary"):\$PATH"
 
-  # ask for it
-  dig @127.0.0.1 -p 5354 +short web.skydns.local A
-  dig @127.0.0.1 -p 5354 +short web.skydns.local SRV
-  dig @127.0.0.1 -p 5354 +short web.v1.skydns.local A
-  dig @127.0.0.1 -p 5354 +short '*.web.skydns.local' A +tcp
-  dig @127.0.0.1 -p 5354 +short -x 10.0.0.7
+  # Register an instance of the service "web", then resolve it.
+  regdns add web 10.0.0.7:8000 --tag v1 --lease 10m
+  regdns list
+  regdns lookup web.skydns.local SRV
+  dig @127.0.0.1 -p 5354 +short web.skydns.local
 
-  # the sample zone
-  dig @127.0.0.1 -p 5354 www.example.test A
+  # Query the sample zone.
+  dig @127.0.0.1 -p 5354 +short www.example.test
 
-  # the same with the command line
-  .build/release/regdns list
-  .build/release/regdns lookup web.skydns.local SRV
+The dashboard is at http://127.0.0.1:8080/ui/. The tutorial is in docs/start/getting-started.md.
 
 TEXT
 exec "$binary" serve --zones zones "$@"

@@ -1,0 +1,132 @@
+"""Runs the commands of one page in one bash process, in its own network and PID namespaces."""
+
+import functools
+import os
+import select
+import shlex
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import output
+from pages import PageError
+
+COMMAND_SECONDS = 60
+RETRY_SECONDS = 30
+PAGE_SECONDS = 180
+
+# A reader leaves `make run` running and continues in a second terminal. `make test` would run this test again.
+PRELUDE = """
+make() {
+    case "$*" in
+    run) command make --no-print-directory -C "$manual_root" run & regdns ready --wait 30s >/dev/null ;;
+    test) ;;
+    *) echo "make $*: mark this block as not run"; return 1 ;;
+    esac
+}
+manual_restore_status() { return "${manual_status:-0}"; }
+"""
+# Makes a `sh` block stop at the first command that fails.
+STOP_ON_ERROR = """trap 'manual_status=$?; trap - ERR; echo "failed: $BASH_COMMAND"; return $manual_status' ERR"""
+
+
+def isolated(command, mount_proc):
+    """When the first process of a PID namespace exits, the kernel kills all others."""
+    unshare = ["unshare", "--net", "--pid", "--fork", "--kill-child"]
+    unshare += ["--user", "--map-root-user"] if os.geteuid() else []
+    unshare += ["--mount-proc"] if mount_proc else []
+    start = f'PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec timeout --foreground -s KILL {PAGE_SECONDS} "$@"'
+    return [*unshare, "sh", "-c", start, "sh", *command]
+
+
+@functools.cache
+def isolation_error(mount_proc=False):
+    """Why namespaces cannot be created on this machine, or None if they can."""
+    try:
+        probe = subprocess.run(isolated(["true"], mount_proc), capture_output=True, text=True, timeout=30)
+    except (OSError, subprocess.TimeoutExpired) as error:
+        return str(error)
+    return (probe.stderr.strip() or f"exit status {probe.returncode}") if probe.returncode else None
+
+
+class Shell:
+    def __init__(self, scratch, root, regdns):
+        self.scratch = scratch
+        self.count = 0
+        home, binaries = scratch / "home", scratch / "bin"
+        home.mkdir()
+        binaries.mkdir()
+        (binaries / "regdns").symlink_to(regdns)
+        path = os.pathsep.join([str(binaries), str(Path(sys.executable).parent), os.environ["PATH"]])
+        environment = {"PATH": path, "HOME": str(home), "TMPDIR": str(scratch), "LANG": "C.UTF-8", "TZ": "UTC"}
+        self.process = subprocess.Popen(
+            # Some containers do not allow a new /proc.
+            isolated(["bash", "--norc"], mount_proc=isolation_error(mount_proc=True) is None),
+            cwd=home,
+            env={**environment, "REGDNS": str(regdns)},
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+            bufsize=0,
+        )
+        self.process.stdin.write(f"manual_root={shlex.quote(str(root))}\n{PRELUDE}".encode())
+
+    def close(self):
+        self.process.stdin.close()
+        try:
+            self.process.wait(timeout=1)
+        except subprocess.TimeoutExpired:
+            self.process.kill()
+            self.process.wait()
+        self.process.stdout.close()
+
+    def execute(self, command):
+        """Returns the exit status and the file that receives the output, including that of background processes."""
+        self.count += 1
+        script, log = self.scratch / f"{self.count}.sh", self.scratch / f"{self.count}.log"
+        first = STOP_ON_ERROR if command.expected is None else "manual_restore_status"
+        script.write_text(f"{first}; {command.text}\n")
+        log.touch()
+        line = f"source {shlex.quote(str(script))} </dev/null >>{shlex.quote(str(log))} 2>&1"
+        self.process.stdin.write(f'{line}; manual_status=$?; trap - ERR; echo "$manual_status"\n'.encode())
+        if not select.select([self.process.stdout], [], [], COMMAND_SECONDS)[0]:
+            raise failure(command, f"timed out after {COMMAND_SECONDS} s", log)
+        status = self.process.stdout.readline()
+        if not status:
+            raise failure(command, f"the shell exited, or the page took more than {PAGE_SECONDS} s", log)
+        return int(status), log
+
+    def check(self, command, status_is_shown):
+        deadline = time.monotonic() + RETRY_SECONDS
+        status, log = self.execute(command)
+        while problem := mismatch(command, status, log, status_is_shown):
+            awaits_output = command.in_background and status == 0
+            if not (command.retry or awaits_output) or time.monotonic() > deadline:
+                raise failure(command, problem, log)
+            time.sleep(0.2)
+            if not awaits_output:
+                status, log = self.execute(command)
+
+
+def mismatch(command, status, log, status_is_shown):
+    shows_output = any(line.strip() not in ("", "...") for line in command.expected or [])
+    if status and not (shows_output or status_is_shown):
+        return f"exit status {status}"
+    if command.expected is None:
+        return None
+    expected = [*command.expected, "..."] if command.in_background else command.expected
+    return None if output.matches(expected, read_lines(log)) else "the output differs"
+
+
+def read_lines(log):
+    return log.read_text(errors="replace").splitlines()
+
+
+def failure(command, problem, log):
+    sections = {"command": command.text.splitlines(), "expected": command.expected, "actual": read_lines(log)[-60:]}
+    report = [problem]
+    for title, lines in sections.items():
+        if lines is not None:
+            report += [f"  {title}:", *(f"    {line}" for line in lines)]
+    return PageError(command.line, "\n".join(report))
