@@ -26,7 +26,8 @@ OUTPUTS = [
 ]
 # A page, and the line at which it fails.
 PAGES = [
-    ("```console\n$ cat <<END\n$ a\nEND\n$ a\n```", 5),
+    ("```console\n$ cat >f <<END\n$ a\nEND\n$ wc -l <f\n1\n```", None),
+    ("```console\n$ test -t 1 && seq 5000\n1\n...\n$ false\n```", 5),
     ("```console\n$ x=1\n$ echo \\\n  $x\n1\n$ false\n$ echo $?\n1\n```", None),
     ("```console\n$ true\n$ false\n```", 3),
     ("```console\n$ echo a\nb\n```", 2),

@@ -2,7 +2,7 @@
 
 import functools
 import os
-import select
+import selectors
 import shlex
 import subprocess
 import sys
@@ -11,6 +11,7 @@ from pathlib import Path
 
 import output
 from pages import PageError
+from terminal import Terminal
 
 COMMAND_SECONDS = 60
 RETRY_SECONDS = 30
@@ -53,13 +54,14 @@ def isolation_error(mount_proc=False):
 class Shell:
     def __init__(self, scratch, root, regdns):
         self.scratch = scratch
-        self.count = 0
+        self.terminals = []
         home, binaries = scratch / "home", scratch / "bin"
         home.mkdir()
         binaries.mkdir()
         (binaries / "regdns").symlink_to(regdns)
         path = os.pathsep.join([str(binaries), str(Path(sys.executable).parent), os.environ["PATH"]])
         environment = {"PATH": path, "HOME": str(home), "TMPDIR": str(scratch), "LANG": "C.UTF-8", "TZ": "UTC"}
+        environment |= {"TERM": "xterm", "PAGER": "cat"}
         self.process = subprocess.Popen(
             # Some containers do not allow a new /proc.
             isolated(["bash", "--norc"], mount_proc=isolation_error(mount_proc=True) is None),
@@ -80,51 +82,61 @@ class Shell:
             self.process.kill()
             self.process.wait()
         self.process.stdout.close()
+        for terminal in self.terminals:
+            terminal.close()
 
     def execute(self, command):
-        """Returns the exit status and the file that receives the output, including that of background processes."""
-        self.count += 1
-        script, log = self.scratch / f"{self.count}.sh", self.scratch / f"{self.count}.log"
+        """Returns the exit status and the terminal that receives the output, including that of background processes."""
+        script, terminal = self.scratch / "command.sh", Terminal()
+        self.terminals.append(terminal)
         first = STOP_ON_ERROR if command.expected is None else "manual_restore_status"
         script.write_text(f"{first}; {command.text}\n")
-        log.touch()
-        line = f"source {shlex.quote(str(script))} </dev/null >>{shlex.quote(str(log))} 2>&1"
+        line = f"source {shlex.quote(str(script))} </dev/null >{terminal.path} 2>&1"
         self.process.stdin.write(f'{line}; manual_status=$?; trap - ERR; echo "$manual_status"\n'.encode())
-        if not select.select([self.process.stdout], [], [], COMMAND_SECONDS)[0]:
-            raise failure(command, f"timed out after {COMMAND_SECONDS} s", log)
+        if not self.wait_for_status():
+            raise failure(command, f"timed out after {COMMAND_SECONDS} s", terminal)
         status = self.process.stdout.readline()
         if not status:
-            raise failure(command, f"the shell exited, or the page took more than {PAGE_SECONDS} s", log)
-        return int(status), log
+            raise failure(command, f"the shell exited, or the page took more than {PAGE_SECONDS} s", terminal)
+        return int(status), terminal
+
+    def wait_for_status(self):
+        """Drains the terminals meanwhile, so that no process blocks on its output."""
+        deadline = time.monotonic() + COMMAND_SECONDS
+        with selectors.PollSelector() as selector:
+            for source in [self.process.stdout, *self.terminals]:
+                selector.register(source, selectors.EVENT_READ)
+            while time.monotonic() < deadline:
+                for key, _ in selector.select(timeout=1):
+                    if key.fileobj is self.process.stdout:
+                        return True
+                    key.fileobj.drain()
+        return False
 
     def check(self, command, status_is_shown):
         deadline = time.monotonic() + RETRY_SECONDS
-        status, log = self.execute(command)
-        while problem := mismatch(command, status, log, status_is_shown):
+        status, terminal = self.execute(command)
+        while problem := mismatch(command, status, terminal, status_is_shown):
             awaits_output = command.in_background and status == 0
             if not (command.retry or awaits_output) or time.monotonic() > deadline:
-                raise failure(command, problem, log)
+                raise failure(command, problem, terminal)
             time.sleep(0.2)
             if not awaits_output:
-                status, log = self.execute(command)
+                status, terminal = self.execute(command)
 
 
-def mismatch(command, status, log, status_is_shown):
+def mismatch(command, status, terminal, status_is_shown):
     shows_output = any(line.strip() not in ("", "...") for line in command.expected or [])
     if status and not (shows_output or status_is_shown):
         return f"exit status {status}"
     if command.expected is None:
         return None
     expected = [*command.expected, "..."] if command.in_background else command.expected
-    return None if output.matches(expected, read_lines(log)) else "the output differs"
+    return None if output.matches(expected, terminal.lines()) else "the output differs"
 
 
-def read_lines(log):
-    return log.read_text(errors="replace").splitlines()
-
-
-def failure(command, problem, log):
-    sections = {"command": command.text.splitlines(), "expected": command.expected, "actual": read_lines(log)[-60:]}
+def failure(command, problem, terminal):
+    sections = {"command": command.text.splitlines(), "expected": command.expected, "actual": terminal.lines()[-60:]}
     report = [problem]
     for title, lines in sections.items():
         if lines is not None:
