@@ -22,7 +22,7 @@ struct CheckProbe: Sendable {
         _ text: String, _ method: String, _ headers: [(name: String, value: String)], _ body: String,
         within time: Duration
     ) async -> CheckOutcome {
-        guard let url = HTTPURL(text) else { return .critical("\"\(text)\" is no URL") }
+        guard let url = HTTPURL(text) else { return .critical("\"\(text)\" is not a valid URL") }
         let what = "HTTP \(method) \(url.origin)\(url.path)"
         var request = HTTPRequest(
             HTTPMethod(rawValue: method), (url.path.isEmpty ? "/" : url.path) + (url.query.map { "?\($0)" } ?? ""),
@@ -71,7 +71,7 @@ struct CheckProbe: Sendable {
             }
             await client.close()
             let isServing = try answer.get().readableBytesView.elementsEqual([0x08, 1])
-            return isServing ? .passing("\(what): success") : .critical("\(what): it is not serving")
+            return isServing ? .passing("\(what): success") : .critical("\(what): service is not serving")
         } catch {
             return .critical("\(what): \(error.message)")
         }

@@ -43,7 +43,7 @@ final class CheckSigningKey: Sendable {
         let created = [UInt8].random(count: Self.size)
         if !save(created) {
             logger.warning(
-                "cannot save the key that signs loopback checks; set XDG_STATE_HOME, or they stop at a restart",
+                "failed to save the signing key; loopback checks will stop after a restart (set XDG_STATE_HOME)",
                 metadata: ["file": "\(path ?? name)"])
         }
         return SecretOctets(created)

@@ -46,8 +46,8 @@ extension Composition {
         } catch let error as DNSServerError where error.flag == "--dns-xdp" {
             throw UserError(
                 what: "\(error.flag) \(error.value)", why: error.reason,
-                remedy: "it needs an interface without another XDP program, CAP_NET_ADMIN, CAP_NET_RAW and "
-                    + "CAP_BPF, and 4 MiB of locked memory (ulimit -l) for each queue")
+                remedy: "AF_XDP requires an interface with no other XDP program, the capabilities CAP_NET_ADMIN, "
+                    + "CAP_NET_RAW and CAP_BPF, and 4 MiB of locked memory (ulimit -l) per queue")
         } catch let error as DNSServerError {
             throw .listener(error.flag, error.value, error.reason)
         } catch {

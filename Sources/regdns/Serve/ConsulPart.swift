@@ -37,7 +37,7 @@ struct ConsulPart: Service, ServerPart {
             async let checks: Void = door.runChecks(CheckProbe().ask)
             await door.follow { error in
                 logger.warning(
-                    "checks of Consul's clients keep their status", metadata: ["reason": "\(error.detail)"])
+                    "failed to update the status of Consul checks", metadata: ["reason": "\(error.detail)"])
             }
             await checks
         }
@@ -47,26 +47,26 @@ struct ConsulPart: Service, ServerPart {
         let counts = door.counts
         return [
             MetricFamily(
-                "regdns_consul_checks", .gauge, help: "Checks of Consul's clients by which this node asks services.",
+                "regdns_consul_checks", .gauge, help: "Consul health checks that this node runs.",
                 value: door.checkCount),
             MetricFamily(
                 "regdns_consul_probes_blocked_total", .counter,
                 help: "Probes of Consul checks that were not sent because their target is not allowed.",
                 value: door.blockedProbeCount),
             MetricFamily(
-                "regdns_consul_waiting", .gauge, help: "Requests of Consul's clients that wait for a change.",
+                "regdns_consul_waiting", .gauge, help: "Consul blocking queries currently waiting.",
                 value: counts.waiting),
             MetricFamily(
                 "regdns_consul_waiting_refused_total", .counter,
-                help: "Requests of Consul's clients that were refused: too many waited for a change.",
+                help: "Consul blocking queries rejected because too many were waiting.",
                 value: counts.refused),
             MetricFamily(
                 "regdns_consul_topics", .gauge,
-                help: "Services, nodes and keys whose last change is remembered for Consul's clients.",
+                help: "Services, nodes and keys whose last change is tracked for Consul blocking queries.",
                 value: counts.topics),
             MetricFamily(
                 "regdns_consul_questions", .gauge,
-                help: "Questions of Consul's clients whose last answer is remembered, to tell new ones.",
+                help: "Consul queries whose last result is tracked to detect changes.",
                 value: counts.questions),
         ]
     }

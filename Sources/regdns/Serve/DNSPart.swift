@@ -19,7 +19,7 @@ struct DNSPart: Service, ServerPart {
 
     /// Whoever hears that the node is ready asks it at once. What fills the registry tells the DNS a moment after it is
     /// ready itself.
-    var notReady: String? { server.view.isFilled ? nil : "dns: waits for the registry's content" }
+    var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
     var notAlive: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
     var signsOfLife: [LifeSign] { server.signsOfLife }
     var facts: [Fact] {

@@ -61,7 +61,7 @@ struct ForwardingPart: ServerPart {
     func reload() async { source.reload(isSure: true) }
 
     var degradations: [OperationsDoor.Degradation] {
-        let silent = forwarder.silentUpstreams.map { "\(SocketEndpoint.text(of: $0)) does not answer" }
+        let silent = forwarder.silentUpstreams.map { "upstream \(SocketEndpoint.text(of: $0)) is not responding" }
         return ([source.trouble].compactMap { $0 } + silent).map { .init(what: "forwarding", why: $0) }
     }
 

@@ -54,7 +54,7 @@ final class ForwardingSource: Service {
         state.withLock { state in
             if let problem = state.problem { return "\(problem.what): \(problem.why)" }
             guard let upstreams = state.upstreams, upstreams.servers.isEmpty else { return nil }
-            return "there is nobody to forward to: other names are answered SERVFAIL"
+            return "no upstream servers; queries for external names get SERVFAIL"
         }
     }
 
@@ -73,7 +73,7 @@ final class ForwardingSource: Service {
             return state.problem != problem
         }
         if isNew, let problem {
-            logger.error("\(problem.what): \(problem.why); the forwarders stay as they were")
+            logger.error("\(problem.what): \(problem.why); keeping the current upstream servers")
         }
     }
 
@@ -115,26 +115,27 @@ final class ForwardingSource: Service {
         } catch {
             guard FileTrace(path) != nil else { return "" }
             throw UserError(
-                what: "--forward \(path)", why: error.why, remedy: "give a readable file, or servers, or off")
+                what: "--forward \(path)", why: error.why,
+                remedy: "use a readable resolv.conf file, a list of servers, or 'off'")
         }
     }
 
     private func tell(_ upstreams: Upstreams, leftOut: [SocketAddress], _ file: ResolvConf?) {
         for line in file?.ignored ?? [] {
             logger.warning(
-                "a line of the file with the forwarders is ignored",
+                "ignoring invalid line in the resolver configuration",
                 metadata: ["line": "\(line.line)", "reason": "\(line.reason)"])
         }
         for server in leftOut {
             logger.warning(
-                "this server itself is among its forwarders and is left out",
+                "ignoring an upstream server that is this server itself",
                 metadata: ["server": "\(SocketEndpoint.text(of: server))"])
         }
         guard !upstreams.servers.isEmpty else {
-            return logger.warning("there is nobody to forward to: other names are answered SERVFAIL")
+            return logger.warning("no upstream servers; queries for external names get SERVFAIL")
         }
         logger.info(
-            "other names are forwarded",
+            "forwarding external names to upstream servers",
             metadata: ["servers": "\(upstreams.servers.map(SocketEndpoint.text).joined(separator: " "))"])
     }
 

@@ -39,7 +39,7 @@ struct GossipControl: ClusterControl {
             let found = try? await service.lookup.addresses(of: try Seed(text))
             guard let found, !found.isEmpty else {
                 throw .invalid(
-                    field: "addresses", value: text, expected: "HOST:PORT, where the host has an address")
+                    field: "addresses", value: text, expected: "HOST:PORT with a host that resolves")
             }
             targets += found.filter { !targets.contains($0) }
         }
@@ -62,7 +62,7 @@ struct GossipControl: ClusterControl {
         let view = try await view()
         guard let member = view.members.first(where: { $0.name == name }) else { throw .unknownMember("\(name)") }
         guard member.state == .dead || member.state == .left else {
-            throw .refused("\(name) is \(member.state); only a dead member can be given up")
+            throw .refused("\(name) is \(member.state); only a dead member can be forced to leave")
         }
         try await ask { node throws(GossipNodeError) in try await node.forceLeave(name) }
     }
@@ -90,12 +90,12 @@ struct GossipControl: ClusterControl {
     /// Each step waits for the one before to be done everywhere, or members would not understand each other.
     func changeKeys(_ change: ClusterKeyChange) async throws(ClusterError) {
         guard service.keyKeeper.begin() else {
-            throw .unavailable("the keys are being changed; ask again in some seconds")
+            throw .unavailable("another gossip key change is in progress; try again in a few seconds")
         }
         defer { service.keyKeeper.end() }
         let view = try await view()
         guard !view.keys.isEmpty else {
-            throw .refused("nothing is encrypted; restart all nodes with --gossip-key to begin with it")
+            throw .refused("gossip is not encrypted; to enable encryption, restart all nodes with --gossip-key")
         }
         switch change {
         case .install(let octets): try await service.change(.install(source(octets)))
@@ -103,14 +103,14 @@ struct GossipControl: ClusterControl {
             let source = try source(octets)
             let short = GossipTags.short(KeyChain.fingerprint(of: source))
             if let late = service.peers(view).first(where: { !$0.tags.keys.contains(short) }) {
-                throw .refused("\(late.member.name) has not installed the key, as far as is known here")
+                throw .refused("\(late.member.name) has not yet reported that it installed the key")
             }
             try await service.change(.use(source))
         case .remove(let octets):
             let source = try source(octets)
             let short = GossipTags.short(KeyChain.fingerprint(of: source))
             if let late = service.peers(view).first(where: { $0.tags.keys.first == short }) {
-                throw .refused("\(late.member.name) encrypts with the key, as far as is known here")
+                throw .refused("\(late.member.name) still reports the key as its primary key")
             }
             try await service.change(.remove(source))
         }
@@ -120,12 +120,12 @@ struct GossipControl: ClusterControl {
     func rotateKeys() async throws(ClusterError) -> UInt32 {
         let view = try await view()
         guard case .passphrase? = view.keys.sources.first else {
-            throw .refused("the key in use is not made from a passphrase; install another one, use it, remove the old")
+            throw .refused("the primary key is not derived from a passphrase; use 'regdns keys rotate' to replace it")
         }
         let epoch = view.keys.epoch
-        guard epoch < .max else { throw .refused("there is no epoch after \(epoch)") }
+        guard epoch < .max else { throw .refused("key epoch \(epoch) is the highest possible") }
         if let late = service.peers(view).first(where: { $0.tags.epoch != epoch }) {
-            throw .refused("\(late.member.name) is not known to be at epoch \(epoch)")
+            throw .refused("\(late.member.name) has not yet reported key epoch \(epoch)")
         }
         try await ask { _ throws(GossipNodeError) in
             try await service.advance(to: epoch + 1)
@@ -136,7 +136,7 @@ struct GossipControl: ClusterControl {
 
     private func source(_ octets: [UInt8]) throws(ClusterError) -> KeyChain.Source {
         guard let key = GossipKey(octets: octets) else {
-            throw .invalid(field: "key", value: nil, expected: "16, 24 or 32 octets in base64")
+            throw .invalid(field: "key", value: nil, expected: "16, 24 or 32 bytes in base64")
         }
         return .key(key)
     }
@@ -183,7 +183,7 @@ extension GossipNode {
 extension ClusterError {
     init(_ error: GossipNodeError) {
         switch error {
-        case .stopped: self = .unavailable("the server is being stopped")
+        case .stopped: self = .unavailable("the server is shutting down")
         case .unknownMember(let name): self = .unknownMember("\(name)")
         case .busy, .timedOut: self = .unavailable("\(error)")
         default: self = .refused("\(error)")
@@ -235,7 +235,7 @@ extension ClusterEvent {
         case .failed(let member): self = of("failed", member)
         case .suspected(let name, let accuser):
             self.init(name: "suspected", node: "\(name)", detail: "by \(accuser)")
-        case .conflict(let member, let other): self = of("conflict", member, "\(other) has the name, too")
+        case .conflict(let member, let other): self = of("conflict", member, "\(other) uses the same name")
         case .refuted(let incarnation): self.init(name: "refuted", node: "", detail: "incarnation \(incarnation)")
         case .answersByStreamOnly(let name): self.init(name: "answers-by-stream-only", node: "\(name)")
         case .mergeRefused(let clash): self.init(name: "merge-refused", node: "\(clash.name)")

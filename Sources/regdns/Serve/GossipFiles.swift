@@ -27,13 +27,13 @@ struct GossipFiles: Sendable {
         do {
             let text = String(decoding: try TextFile.read(epochFile, maxBytes: 64), as: UTF8.self)
             guard let epoch = UInt32(PlainText.trimmed(text, \.isWhitespace)) else {
-                throw TextFile.ReadError(why: "holds no number")
+                throw TextFile.ReadError(why: "does not contain a number")
             }
             return epoch
         } catch {
             throw UserError(
                 what: epochFile, why: (error as? TextFile.ReadError)?.why ?? "cannot be read",
-                remedy: "write the epoch into it that 'GET /api/v1/cluster/keys' shows at another node")
+                remedy: "write the key epoch to this file; 'GET /api/v1/cluster/keys' on another node shows it")
         }
     }
 

@@ -49,8 +49,8 @@ final class GossipKeyKeeper: Sendable {
         guard wanted != known else { return }
         guard !wanted.isEmpty else {
             throw UserError(
-                what: file.place, why: "this is its last key, and a file without keys cannot be read",
-                remedy: "install and use another one first, or leave the file out")
+                what: file.place, why: "cannot remove the last key from the key file",
+                remedy: "install and use another key first, or start the node without the key file")
         }
         try file.write(wanted, known: known)
         state.withLock { $0.fileKeys = wanted }
@@ -63,13 +63,14 @@ final class GossipKeyKeeper: Sendable {
         let first: GossipKey? = if case .key(let key)? = chain.sources.first { key } else { nil }
         guard Set(kept) != Set(chain.plainKeys) || kept.first != first && !kept.isEmpty else { return nil }
         switch (settings.file, settings.givenPlace) {
-        case (nil, nil): return "the key is written nowhere: a restart forgets it; use --gossip-key-file"
+        case (nil, nil): return "the key is only in memory and will be lost on restart; use --gossip-key-file"
         case (nil, let place?):
-            return "a restart begins with the keys of \(place) again: change it as well, or use --gossip-key-file"
-        case (let file?, nil): return "\(file.path) has other keys, with which a restart begins: send SIGHUP"
+            return "a restart will revert to the keys in \(place); update it too, or use --gossip-key-file"
+        case (let file?, nil):
+            return "\(file.path) contains different keys, which a restart will load; send SIGHUP to load them now"
         case (let file?, let place?):
-            return "a restart begins with the keys of \(place), which come before those of \(file.path): "
-                + "change it as well"
+            return "a restart will revert to the keys in \(place), which take precedence over \(file.path); "
+                + "update it too"
         }
     }
 
@@ -132,15 +133,15 @@ extension GossipService {
             guard !changes.isEmpty else { return }
             for change in changes { try await node.change(change) }
             keyKeeper.took(keys)
-            logger.notice("gossip keys read", metadata: ["keys": "\(keys.map(\.fingerprint))"])
+            logger.notice("reloaded gossip keys", metadata: ["keys": "\(keys.map(\.fingerprint))"])
             try await tellTags()
         } catch let error as UserError {
-            let problem = "\(error.what): \(error.why); the keys read before stay in use"
+            let problem = "\(error.what): \(error.why); keeping the current gossip keys"
             keyKeeper.problem = problem
             logger.error("\(problem)")
         } catch {
-            keyKeeper.problem = "the gossip keys of the file could not be used: \(error)"
-            logger.error("the gossip keys of the file could not be used", metadata: ["reason": "\(error)"])
+            keyKeeper.problem = "failed to apply the keys in the gossip key file: \(error)"
+            logger.error("failed to apply the keys in the gossip key file", metadata: ["reason": "\(error)"])
         }
     }
 }

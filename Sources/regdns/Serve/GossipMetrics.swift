@@ -19,49 +19,49 @@ enum GossipMetrics {
         }
         return [
             family(
-                "members", .gauge, "Nodes of the cluster by what this node takes them for, itself included.", states),
+                "members", .gauge, "Cluster members by state as seen by this node, including itself.", states),
             family(
                 "probe_rtt_seconds", .gauge,
-                "Time that the last ping to each node of the cluster took there and back, in seconds.", trips),
+                "Round-trip time of the last probe of each member, in seconds.", trips),
             gauge(
-                "health_score", "How well this node keeps up with the cluster's gossip: 0 is well, 7 is worst.",
+                "health_score", "Local gossip health score, from 0 (healthy) to 7 (overloaded or unreachable).",
                 view.health),
             gauge(
-                "keys", "Keys that this node reads gossip with; 0 when gossip is not encrypted.",
+                "keys", "Gossip keys installed on this node; 0 if gossip is not encrypted.",
                 view.keys.ring.keys.count),
             gauge(
-                "key_epoch", "Which key made from the passphrase encrypts gossip now; it grows with each rotation.",
+                "key_epoch", "Epoch of the passphrase-derived gossip key in use; increases with each rotation.",
                 Int(view.keys.epoch)),
         ]
     }
 
     private static func protocolCounts(_ core: CoreCounters) -> [MetricFamily] {
         [
-            counter("probes", "Pings to other nodes of the cluster, to see whether they live.", core.probes),
-            counter("failed_probes", "Pings to other nodes of the cluster that were not answered.", core.failedProbes),
-            counter("suspects", "Times that this node began to suspect another one of being dead.", core.suspicions),
-            counter("deaths", "Times that another node of the cluster was taken for dead.", core.deaths),
+            counter("probes", "Failure detection probes sent to other members.", core.probes),
+            counter("failed_probes", "Failure detection probes that got no response.", core.failedProbes),
+            counter("suspects", "Times this node marked another member as suspect.", core.suspicions),
+            counter("deaths", "Times another member was declared dead.", core.deaths),
             counter(
-                "false_deaths", "Times that a node of the cluster was taken for dead and turned out to live.",
+                "false_deaths", "Times a member that was declared dead turned out to be alive.",
                 core.falseDeaths),
             counter(
-                "refutations", "Times that others took this node for dead or suspect, and it objected.",
+                "refutations", "Times this node refuted a report that it was suspect or dead.",
                 core.refutations),
-            counter("conflicts", "Times that two nodes of the cluster had one name.", core.conflicts),
-            counter("push_pulls", "Lists of the cluster's nodes exchanged with another node.", core.pushPulls),
+            counter("conflicts", "Node name conflicts detected.", core.conflicts),
+            counter("push_pulls", "Member list exchanges (push/pull) with other members.", core.pushPulls),
             counter(
-                "failed_push_pulls", "Lists of the cluster's nodes that another node did not answer with its own.",
+                "failed_push_pulls", "Member list exchanges (push/pull) that got no response.",
                 core.failedPushPulls),
             counter(
-                "view_repairs", "Lists of the cluster's nodes asked for because another node's differed.",
+                "view_repairs", "Member list exchanges started because a peer's list differed.",
                 core.viewRepairs),
             counter(
                 "refused_merges",
-                "Lists of the cluster's nodes refused, since they had nodes of other protocol versions.",
+                "Member lists rejected because of incompatible protocol versions.",
                 core.refusedMerges),
-            counter("pauses", "Times that this process stood still for so long that gossip had to wait.", core.pauses),
+            counter("pauses", "Process pauses that were long enough to delay gossip.", core.pauses),
             counter(
-                "relayed_messages", "Messages of serf's agents that this node passed on.", core.relayedUserMessages),
+                "relayed_messages", "Messages from Serf agents that this node relayed.", core.relayedUserMessages),
         ]
     }
 
@@ -71,20 +71,20 @@ enum GossipMetrics {
         }
         return [
             family(
-                "packets_total", .counter, "Gossip packets over UDP, received (in) and sent (out).",
+                "packets_total", .counter, "Gossip UDP packets received (in) and sent (out).",
                 ways(transport.packetsIn, transport.packetsOut)),
             family(
-                "packet_bytes_total", .counter, "Gossip received (in) and sent (out) by UDP packets, in bytes.",
+                "packet_bytes_total", .counter, "Gossip bytes received (in) and sent (out) over UDP.",
                 ways(transport.packetBytesIn, transport.packetBytesOut)),
             family(
-                "streams_total", .counter, "Gossip connections over TCP, accepted (in) and made (out).",
+                "streams_total", .counter, "Gossip TCP connections accepted (in) and opened (out).",
                 ways(transport.streamsIn, transport.streamsOut)),
             family(
-                "stream_bytes_total", .counter, "Gossip received (in) and sent (out) over TCP, in bytes.",
+                "stream_bytes_total", .counter, "Gossip bytes received (in) and sent (out) over TCP.",
                 ways(transport.streamBytesIn, transport.streamBytesOut)),
             family(
                 "decrypt_failures_total", .counter,
-                "Gossip packets and streams that none of this node's keys decrypts.",
+                "Gossip packets and streams that could not be decrypted with any installed key.",
                 [
                     MetricSample(transport.undecryptable, labels: [("kind", "packet")]),
                     MetricSample(transport.undecryptableStreams, labels: [("kind", "stream")]),
@@ -111,7 +111,7 @@ enum GossipMetrics {
         return [
             family(
                 "dropped_total", .counter,
-                "Gossip packets, streams and messages that were refused or dropped, by reason.",
+                "Gossip packets, streams and messages rejected or dropped, by reason.",
                 reasons.map { MetricSample($0.1, labels: [("reason", $0.0)]) })
         ]
     }
@@ -122,12 +122,13 @@ enum GossipMetrics {
         }
         return [
             family(
-                "queue_messages", .gauge, "Messages that wait to be told to other nodes by gossip.",
+                "queue_messages", .gauge, "Messages in the gossip broadcast queue.",
                 kinds(view.queue.messages, view.userQueue.messages)),
             family(
-                "queue_bytes", .gauge, "Memory taken by messages that wait to be gossiped, in bytes.",
+                "queue_bytes", .gauge, "Size of the gossip broadcast queue, in bytes.",
                 kinds(view.queue.bytes, view.userQueue.bytes)),
-            counter("queue_dropped", "Messages that were never gossiped, since too many waited.", view.queueDropped),
+            counter(
+                "queue_dropped", "Messages dropped because the gossip broadcast queue was full.", view.queueDropped),
         ]
     }
 

@@ -47,9 +47,9 @@ final class GossipPresence: Sendable {
         }
         switch found {
         case .left: throw .left
-        case .here: throw .refused("this node is in its cluster")
-        case .leaving: throw .unavailable("this node is leaving the cluster; ask again in some seconds")
-        case .returning: throw .unavailable("this node is joining the cluster again; ask again in some seconds")
+        case .here: throw .refused("this node has not left the cluster")
+        case .leaving: throw .unavailable("this node is leaving the cluster; try again in a few seconds")
+        case .returning: throw .unavailable("this node is rejoining the cluster; try again in a few seconds")
         }
     }
 

@@ -10,7 +10,7 @@ extension GossipService: ServerPart {
     /// What was there when this node came must be here, once: nodes that go later make nobody unready.
     var notReady: String? {
         let isInDoubt = names.isInDoubt(replication.nameClaim)
-        return replication.notReady ?? (isInDoubt ? "gossip: asking who else has the name \(node.name)" : nil)
+        return replication.notReady ?? (isInDoubt ? "gossip: checking whether another node is named \(node.name)" : nil)
     }
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
@@ -50,18 +50,18 @@ extension GossipService: ServerPart {
         func add(_ why: String) { list.append(.init(what: "cluster", why: why)) }
         for why in nameDegradations { add(why) }
         if let problem = keyKeeper.problem { add(problem) }
-        if let rival { add("\(rival) marks etcd revisions as this node does: restart one of them") }
+        if let rival { add("\(rival) uses the same etcd revision marker as this node; restart one of them") }
         for peer in view.map({ peers($0) }) ?? [] where peer.tags.mistakesRevisions {
-            add("\(peer.member.name) takes other nodes' etcd revisions for its own: upgrade it, or start it anew")
+            add("\(peer.member.name) treats other nodes' etcd revisions as its own; upgrade or restart it")
         }
         if let solitude = sight.solitude { add(solitude.text) }
         if sight.isUndecryptableRising {
-            add("packets come that no key of this node opens: the log names the node; give both the same keys")
+            add("cannot decrypt gossip from another node (see the log); use the same gossip key on all nodes")
         }
         guard let view else { return list }
-        if view.hasLeft { add("this node has left, and is alone until it joins again or is restarted") }
+        if view.hasLeft { add("this node has left the cluster and runs standalone until it rejoins or restarts") }
         for member in view.members where member.state == .dead { add("\(member.name) at \(member.address) is dead") }
-        if view.health >= 4 { add("this node itself answers late (health score \(view.health) of 7)") }
+        if view.health >= 4 { add("this node is slow to respond to gossip (health score \(view.health) of 7)") }
         return list
     }
 

@@ -48,10 +48,11 @@ extension GossipService {
         if let twin = await twinAfterJoin() {
             await goAway()
             try presence.move(from: .returning, to: .left)
-            throw .refused("\(twin) has this node's name, \(node.name), meanwhile; this node stays out of its cluster")
+            throw .refused("cannot rejoin: the node at \(twin) now uses this node's name, \(node.name)")
         }
         guard !joined.isEmpty else {
-            logger.warning("not joined again: nobody answers", metadata: ["dialled": "\(addresses.count)"])
+            logger.warning(
+                "failed to rejoin the cluster: no member responded", metadata: ["dialled": "\(addresses.count)"])
             await goAway()
             try presence.move(from: .returning, to: .left)
             return []
@@ -60,7 +61,7 @@ extension GossipService {
         await replication.returned(node)
         dns.setHasContent(notReady == nil)
         arriving.yield()
-        logger.notice("in the cluster again", metadata: ["answered": "\(joined.count)"])
+        logger.notice("rejoined the cluster", metadata: ["answered": "\(joined.count)"])
         try presence.move(from: .returning, to: .here)
         return joined
     }

@@ -18,7 +18,7 @@ extension GossipService {
         do {
             try await tellTags()
         } catch {
-            logger.error("the others are not told this node's mark", metadata: ["reason": "\(error)"])
+            logger.error("failed to advertise the etcd revision marker", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -83,16 +83,16 @@ extension GossipService {
     /// Uses the passphrase's key of this number, keeps it, and tells the others.
     func advance(to epoch: UInt32) async throws(GossipNodeError) {
         try await node.change(.advance(epoch: epoch))
-        logger.notice("the passphrase's next key is used", metadata: ["epoch": "\(epoch)"])
+        logger.notice("rotated the passphrase-derived gossip key", metadata: ["epoch": "\(epoch)"])
         do {
             try files?.keep(epoch: epoch)
         } catch {
-            logger.error("the key's number could not be kept", metadata: ["epoch": "\(epoch)", "reason": "\(error)"])
+            logger.error("failed to save the gossip key epoch", metadata: ["epoch": "\(epoch)", "reason": "\(error)"])
         }
         // The date's number is one that others open as long as it is one less.
         if files == nil, epoch > GossipKeys.epoch(atUnix: clock.unixMilliseconds()) &+ 1 {
             logger.warning(
-                "without --data-dir this node begins with a key that is too old after a restart; add --gossip-epoch",
+                "the key epoch will be lost on restart; use --data-dir, or restart with --gossip-epoch",
                 metadata: ["epoch": "\(epoch)"])
         }
     }

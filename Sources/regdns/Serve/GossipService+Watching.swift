@@ -10,7 +10,7 @@ extension GossipService {
         do {
             events = try await node.events()
         } catch {
-            return logger.error("the cluster's events are not followed", metadata: ["reason": "\(error)"])
+            return logger.error("failed to subscribe to cluster events", metadata: ["reason": "\(error)"])
         }
         for await event in events { tell(event) }
     }
@@ -18,14 +18,15 @@ extension GossipService {
     private func tell(_ event: GossipEvent) {
         switch event {
         case .joined(let member) where member.name != node.name:
-            logger.notice("a member is there", metadata: ["member": "\(member.name)", "address": "\(member.address)"])
+            logger.notice("member joined", metadata: ["member": "\(member.name)", "address": "\(member.address)"])
         case .left(let member) where member.name != node.name:
-            logger.notice("a member left", metadata: ["member": "\(member.name)"])
+            logger.notice("member left", metadata: ["member": "\(member.name)"])
         case .failed(let member):
             logger.warning(
-                "a member is dead", metadata: ["member": "\(member.name)", "address": "\(member.address)"])
+                "member failed", metadata: ["member": "\(member.name)", "address": "\(member.address)"])
         case .refuted(let incarnation):
-            logger.warning("others took this node for dead; it objected", metadata: ["incarnation": "\(incarnation)"])
+            logger.warning(
+                "refuted a report that this node is suspect or dead", metadata: ["incarnation": "\(incarnation)"])
         default: break
         }
     }
@@ -62,9 +63,9 @@ extension GossipService {
         switch sight.lookAtSize(present) {
         case .missing(let present):
             logger.error(
-                "the cluster has fewer members than it should",
+                "cluster has fewer members than --cluster-size",
                 metadata: ["present": "\(present)", "cluster_size": "\(sight.wantedSize)"])
-        case .whole: logger.notice("the cluster has all its members again", metadata: ["present": "\(present)"])
+        case .whole: logger.notice("cluster is back to its expected size", metadata: ["present": "\(present)"])
         case nil: break
         }
         guard presence.phase == .here, let trouble = sight.lookForOthers(present) else { return }

@@ -114,7 +114,7 @@ final class GossipService: Service {
         do throws(ClusterError) {
             try await leave()
         } catch {
-            logger.debug("not in the cluster at the end", metadata: ["reason": "\(error)"])
+            logger.debug("did not leave the cluster at shutdown", metadata: ["reason": "\(error)"])
         }
         await node.shutdown()
     }

@@ -54,15 +54,15 @@ final class HangWatch: Service, ServerPart {
     ) {
         self.parts = parts
         questions = [
-            Question("tasks"), Question("the registry's lock") { _ = registry.revision },
-            Question("the DNS view's lock") { _ = view.counts },
+            Question("tasks"), Question("registry lock") { _ = registry.revision },
+            Question("DNS view lock") { _ = view.counts },
         ]
         self.eventLoop = eventLoop
         self.logger = logger
     }
 
     /// Parts that have given no sign of life for some seconds.
-    var notAlive: [String] { state.withLock { $0.silent }.map { "\($0): no sign of life" } }
+    var notAlive: [String] { state.withLock { $0.silent }.map { "\($0): unresponsive" } }
 
     func run() async throws {
         let signs = parts.signsOfLife + questions.map(\.sign)
@@ -89,10 +89,10 @@ final class HangWatch: Service, ServerPart {
             return (before, state.silent)
         }
         for name in after where !before.contains(name) {
-            logger.critical("a part of the server hangs: no sign of life", metadata: ["part": "\(name)"])
+            logger.critical("server component is unresponsive", metadata: ["part": "\(name)"])
         }
         for name in before where !after.contains(name) {
-            logger.notice("a part of the server goes on", metadata: ["part": "\(name)"])
+            logger.notice("server component is responsive again", metadata: ["part": "\(name)"])
         }
     }
 }

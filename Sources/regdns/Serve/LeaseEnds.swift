@@ -41,12 +41,12 @@ final class LeaseEnds: RegistryObserver {
         }
         guard ended.count > ended.first.count else {
             for entry in ended.first {
-                logger.info("a registration has ended: its lease was not renewed", metadata: Self.fields(entry))
+                logger.info("instance expired: lease was not renewed", metadata: Self.fields(entry))
             }
             return
         }
         logger.info(
-            "registrations have ended: their leases were not renewed",
+            "instances expired: leases were not renewed",
             metadata: [
                 "count": "\(ended.count)",
                 "first": "\(ended.first.map(Self.name).joined(separator: ", "))",

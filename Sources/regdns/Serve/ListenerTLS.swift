@@ -21,7 +21,7 @@ struct ListenerTLS: Sendable {
         guard let first = files.first else { return nil }
         guard files.certificate != nil else {
             throw UserError(
-                what: "\(first.place) \(first.path)", why: "there is no TLS without a certificate of the server",
+                what: "\(first.place) \(first.path)", why: "TLS requires a server certificate",
                 remedy: "add --tls-cert and --tls-key")
         }
         source = try TLSFromFiles(files, for: "the listeners") { (parts) throws(TLSPartError) in
@@ -40,7 +40,8 @@ struct ListenerTLS: Sendable {
         return TLSFront(
             secure: { [source] in try source.side.secure($0, position: .first) }, isAgreement: { $0 is TLSAgreement },
             whenFailed: { peer, reason in
-                warnings.warn(logger, "handshake", "\(flag): no TLS with \(peer ?? "a client"): \(reason)")
+                warnings.warn(
+                    logger, "handshake", "\(flag): TLS handshake with \(peer ?? "a client") failed: \(reason)")
             })
     }
 
@@ -53,7 +54,7 @@ struct ListenerTLS: Sendable {
             let now = clock.unixMilliseconds() / 1000
             let text = CivilTime(unixMilliseconds: end * 1000).rfc3339
             if end - now < Self.noticeSeconds {
-                let verb = end > now ? "ends" : "has ended"
+                let verb = end > now ? "expires" : "expired"
                 list.append(.init(what: "certificates", why: "\(file.place) \(file.path) \(verb) at \(text)"))
             }
         }
@@ -64,7 +65,7 @@ struct ListenerTLS: Sendable {
         [
             MetricFamily(
                 "regdns_tls_certificate_end_timestamp_seconds", .gauge,
-                help: "When the certificate of --tls-cert ends, in seconds since 1970.",
+                help: "Expiry time of the --tls-cert certificate, in seconds since the Unix epoch.",
                 value: Int(clamping: source.certificateEnd ?? 0))
         ]
     }

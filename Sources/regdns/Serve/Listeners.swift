@@ -53,7 +53,7 @@ final class Listeners: ServerPart {
             }.get()
         } catch {
             logger.warning(
-                "a listener has gone before it was used", metadata: ["listener": "\(name)", "reason": "\(error)"])
+                "listener closed before it was used", metadata: ["listener": "\(name)", "reason": "\(error)"])
         }
     }
 
@@ -88,7 +88,7 @@ final class Listeners: ServerPart {
         }
         guard isFirst else { return }
         logger.error(
-            "connections have to wait: too few file descriptors are left",
+            "running out of file descriptors; delaying new connections",
             metadata: [
                 "listener": "\(name)", "reason": "\(reason)", "limit": "\(ProcessLimits.openFilesMax ?? 0)",
                 "connections": "\(connections.load(ordering: .relaxed))",
@@ -99,7 +99,7 @@ final class Listeners: ServerPart {
         let isLast = state.withLock { state in
             state.waiting.removeValue(forKey: name) != nil && state.waiting.isEmpty
         }
-        if isLast { logger.notice("connections are taken again without a wait") }
+        if isLast { logger.notice("accepting connections without delay again") }
     }
 
     fileprivate func isLost(_ name: String, _ reason: String) {
@@ -107,19 +107,19 @@ final class Listeners: ServerPart {
             state.waiting[name] = nil
             state.lost[name] = reason
         }
-        logger.error("a listener is lost", metadata: ["listener": "\(name)", "reason": "\(reason)"])
+        logger.error("listener failed", metadata: ["listener": "\(name)", "reason": "\(reason)"])
     }
 
     // MARK: For operators
 
     /// Listeners that ended by an error.
     var notAlive: [String] {
-        state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) listens no more: \($0.value)" }
+        state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
     }
 
     var degradations: [OperationsDoor.Degradation] {
         state.withLock { $0.waiting }.sorted { $0.key < $1.key }.map { name, reason in
-            .init(what: "connections", why: "\(name) takes them with delay: \(reason)")
+            .init(what: "connections", why: "\(name) is delaying new connections: \(reason)")
         }
     }
 
@@ -128,10 +128,11 @@ final class Listeners: ServerPart {
         var families = [
             MetricFamily(
                 "regdns_listeners_waiting", .gauge,
-                help: "Listeners that take connections with delay for want of file descriptors.", value: waiting),
+                help: "Listeners currently delaying new connections because file descriptors are running out.",
+                value: waiting),
             MetricFamily(
                 "regdns_listener_pauses_total", .counter,
-                help: "Times that a listener waited for want of file descriptors.", value: pauses),
+                help: "Times a listener paused because file descriptors were running out.", value: pauses),
         ]
         // The names that Prometheus's own libraries give them.
         if let open = ProcessLimits.openFiles {
@@ -139,7 +140,7 @@ final class Listeners: ServerPart {
         }
         if let max = ProcessLimits.openFilesMax {
             families.append(
-                MetricFamily("process_max_fds", .gauge, help: "File descriptors that may be open.", value: max))
+                MetricFamily("process_max_fds", .gauge, help: "Maximum number of open file descriptors.", value: max))
         }
         return families
     }
@@ -183,7 +184,7 @@ private final class ListenerHandler: ChannelDuplexHandler {
         if !mayTakeMore { wait(context, Self.full) }
     }
 
-    private static let full = "all but the last ones are taken"
+    private static let full = "only reserved file descriptors are left"
 
     func channelReadComplete(context: ChannelHandlerContext) {
         context.fireChannelReadComplete()

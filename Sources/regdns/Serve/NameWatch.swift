@@ -106,31 +106,33 @@ extension GossipService {
             guard names.hasServed else { throw twinError(claim.address) }
             guard before.twin != claim.address else { return }
             logger.error(
-                "another living node has this node's name: give one of them another (--node)",
+                "another live node has the same name; give one of them a different --node",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
         case .nobody where before.twin == nil && !before.wasVain:
             logger.warning(
-                "others know this node at another address, where nobody answers, and take it in when they give that up",
+                "peers still list this node at an old address; they will accept it when that entry expires",
                 metadata: ["member": "\(node.name)", "other_address": "\(claim.address)"])
         case .nobody, .itself:
             guard before.twin != nil else { return }
             logger.notice(
-                "no other node answers to this node's name any more", metadata: ["member": "\(node.name)"])
+                "node name conflict resolved", metadata: ["member": "\(node.name)"])
         }
     }
 
     private func twinError(_ address: GossipAddress) -> UserError {
         UserError(
-            what: "--node \(node.name)", why: "another living node has this name, at \(address)",
-            remedy: "give each node a name of its own by --node, or stop the other one")
+            what: "--node \(node.name)", why: "the name is already used by the live node at \(address)",
+            remedy: "give each node a unique --node name, or stop the other node")
     }
 
     var nameDegradations: [String] {
-        if let twin = names.twin { return ["\(twin) has this node's name, \(node.name), too (--node)"] }
+        if let twin = names.twin {
+            return ["the node at \(twin) is also named \(node.name); give one of them a different --node"]
+        }
         return names.former(now: clock.monotonicMilliseconds()).map { former in
             [
-                "others know \(node.name) at \(former), where nobody answers; they take this node in when they have "
-                    + "given that one up"
+                "peers still list \(node.name) at \(former), which is not responding; they will accept this "
+                    + "node when that entry expires"
             ]
         } ?? []
     }

@@ -10,11 +10,11 @@ enum ProcessMetrics {
         let build = MetricSample(1, labels: [("version", Version.number), ("compiler", Version.compiler)])
         let own = [
             MetricFamily(
-                "regdns_build_info", .gauge, help: "Always 1; the labels say which version of regdns is running.",
+                "regdns_build_info", .gauge, help: "Always 1; the labels give the regdns version and the compiler.",
                 samples: [build]),
             MetricFamily(
                 "regdns_ready", .gauge,
-                help: "1 while this node should get traffic, else 0; GET /readyz gives the reasons.",
+                help: "1 if this node is ready for traffic, otherwise 0; GET /readyz lists the reasons.",
                 value: notReady.isEmpty ? 1 : 0),
         ]
         return own + (usage.map(families) ?? [])
@@ -40,19 +40,19 @@ enum ProcessMetrics {
         var families = [
             family(
                 "process_cpu_seconds_total", .counter,
-                "Processor time that regdns has used since its start, in seconds, for itself and in the kernel.",
+                "Total user and system CPU time, in seconds.",
                 usage.processorSeconds),
             family(
-                "process_resident_memory_bytes", .gauge, "Memory that regdns holds in RAM, in bytes.",
+                "process_resident_memory_bytes", .gauge, "Resident memory size, in bytes.",
                 usage.residentBytes),
             family(
-                "process_virtual_memory_bytes", .gauge, "Address space that regdns has reserved, in bytes.",
+                "process_virtual_memory_bytes", .gauge, "Virtual memory size, in bytes.",
                 usage.virtualBytes),
         ]
         if let machineStart {
             families.append(
                 family(
-                    "process_start_time_seconds", .gauge, "When regdns was started, in seconds since 1970-01-01 UTC.",
+                    "process_start_time_seconds", .gauge, "Start time of the process, in seconds since the Unix epoch.",
                     machineStart + usage.startSeconds))
         }
         return families
@@ -62,9 +62,9 @@ enum ProcessMetrics {
     static func latency(_ latency: (own: LatencyCounts, others: LatencyCounts)) -> MetricFamily {
         MetricFamily(
             "regdns_dns_response_seconds", .histogram,
-            help: "Time from taking a DNS question off its socket to sending the answer, in seconds. source=local: "
-                + "answered from registrations, zone files and what others said before, a sample; source=others: all "
-                + "that waited for other servers.",
+            help: "Time from receiving a DNS query to sending its response, in seconds. source=local: a sample "
+                + "of queries resolved from the registry, zone files or the cache; source=others: all "
+                + "queries that waited for an upstream server.",
             samples: samples(latency.own, source: "local") + samples(latency.others, source: "others"))
     }
 

@@ -45,8 +45,8 @@ final class QueryLogWriter: Service {
             return file
         } catch {
             throw UserError(
-                what: "--query-log-file \(path)", why: "it cannot be written",
-                remedy: "name a file in a folder that exists and may be written to")
+                what: "--query-log-file \(path)", why: "cannot write to the file",
+                remedy: "use a path in an existing, writable directory")
         }
     }
 
@@ -104,7 +104,8 @@ final class QueryLogWriter: Service {
         if leftOut > 0 {
             lines += mark(.warning)
             lines += LogLine.bytes(
-                format, time: .now, level: .warning, module: "queries", message: "questions left out: too many at once",
+                format, time: .now, level: .warning, module: "queries",
+                message: "dropped query log entries: buffer full",
                 metadata: [("count", "\(leftOut)")])
         }
         guard let file else {
@@ -120,7 +121,7 @@ final class QueryLogWriter: Service {
             lost.add(questions, ordering: .relaxed)
             if !hasFailed.exchange(true, ordering: .relaxed) {
                 logger.warning(
-                    "questions cannot be written down", metadata: ["file": "\(file.path)", "reason": "\(error)"])
+                    "failed to write the query log", metadata: ["file": "\(file.path)", "reason": "\(error)"])
             }
         }
     }
@@ -136,7 +137,7 @@ final class QueryLogWriter: Service {
         if entry.isTruncated { fields.append(("truncated", "true")) }
         return LogLine.bytes(
             format, time: Date(timeIntervalSince1970: Double(entry.time) / 1000), level: .info, module: "queries",
-            message: "question", metadata: fields.map { (key: $0.0, value: $0.1) })
+            message: "query", metadata: fields.map { (key: $0.0, value: $0.1) })
     }
 }
 

@@ -49,13 +49,13 @@ struct RegistryReport: Service, ServerPart {
         let new = current.filter { !told.values.contains($0) }
         for value in new.prefix(Self.valuesToldPerSecond) {
             logger.warning(
-                "a stored value is no service and is not answered",
+                "skipping a stored value that is not a valid service record",
                 metadata: ["key": "\(String(decoding: value.key, as: UTF8.self))", "reason": "\(value.reason)"]
                     .merging(value.namespace == .default ? [:] : ["namespace": "\(value.namespace)"]) { $1 })
         }
         if new.count > Self.valuesToldPerSecond {
             logger.warning(
-                "more stored values are no services; GET /api/v1/skipped lists them",
+                "skipping more invalid stored values; GET /api/v1/skipped lists them",
                 metadata: ["count": "\(new.count - Self.valuesToldPerSecond)"])
         }
         told.values = Set(current)
@@ -74,7 +74,11 @@ struct RegistryReport: Service, ServerPart {
     var degradations: [OperationsDoor.Degradation] {
         let skipped = registry.counts().skippedValues
         guard skipped > 0 else { return [] }
-        return [.init(what: "values", why: "\(skipped) stored values are no services (GET /api/v1/skipped)")]
+        return [
+            .init(
+                what: "values",
+                why: "stored values that are not valid service records: \(skipped) (see GET /api/v1/skipped)")
+        ]
     }
 
     func metrics() -> [MetricFamily] { RegistryMetrics.provider(registry)() }

@@ -65,13 +65,13 @@ extension ReplicationStatus {
         func add(_ why: String) { list.append(.init(what: "replication", why: why)) }
         switch clock {
         case .fine: break
-        case .warn(let offset): add("this node's clock is \(Self.text(offset)) the others'")
+        case .warn(let offset): add("this node's clock is \(Self.text(offset)) its peers")
         case .fence(let fence):
-            add("this node's clock is \(Self.text(fence.offsetMilliseconds)) the others': writes are refused")
+            add("this node's clock is \(Self.text(fence.offsetMilliseconds)) its peers; writes are refused")
         }
-        if preserves { add("too many leases were over at once: they are kept for now (preservation)") }
+        if preserves { add("too many leases expired together; --preservation is keeping their instances registered") }
         if counters.divergences > counters.repairs {
-            add("a peer knew of the same operations and showed other entries")
+            add("this node's entries differ from those of a peer that has seen the same writes")
         }
         if let rejoin = lastRejoin, rejoin.mayReviveEntries, now - rejoin.at < Self.dayMilliseconds {
             add(

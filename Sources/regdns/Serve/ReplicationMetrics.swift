@@ -14,7 +14,7 @@ enum ReplicationMetrics {
         [
             family(
                 "operations_total", .counter,
-                "Changes of registrations heard from other nodes: applied, known already, or refused.",
+                "Changes received from other nodes, by outcome: applied, already known, or refused.",
                 [
                     MetricSample(counters.applied, labels: [("outcome", "applied")]),
                     MetricSample(counters.known, labels: [("outcome", "known")]),
@@ -22,11 +22,11 @@ enum ReplicationMetrics {
                 ]),
             histogram(counters.staleness),
             counter(
-                "announcements_sent", "Messages sent to other nodes to tell them of changed registrations.",
+                "announcements_sent", "Messages sent to announce changes to other nodes.",
                 counters.announcementsSent),
             family(
                 "announcements_dropped_total", .counter,
-                "Changed registrations not told to other nodes but found when contents are compared, by reason.",
+                "Changes that were not announced and are left to anti-entropy, by reason.",
                 [
                     MetricSample(counters.announcementsLate, labels: [("reason", "late")]),
                     MetricSample(counters.announcementsBeyondLimit, labels: [("reason", "limit")]),
@@ -48,39 +48,41 @@ enum ReplicationMetrics {
         samples.append(MetricSample(Double(staleness.sumMilliseconds) / 1_000, suffix: "_sum"))
         samples.append(MetricSample(sum, suffix: "_count"))
         return family(
-            "staleness_seconds", .histogram, "Time from a change at another node until this node had it, in seconds.",
+            "staleness_seconds", .histogram,
+            "Time from a write on another node until it was applied on this node, in seconds.",
             samples)
     }
 
     private static func repairs(_ counters: ReplicatorCounters) -> [MetricFamily] {
         [
             counter(
-                "digests_sent", "Summaries of its registrations that this node sent to others for comparison.",
+                "digests_sent", "Anti-entropy digests sent to other nodes.",
                 counters.digestsSent),
             counter(
-                "digest_mismatch", "Summaries from other nodes that showed other registrations than this node has.",
+                "digest_mismatch", "Anti-entropy digests received that did not match this node's state.",
                 counters.digestMismatches),
             counter(
-                "packet_sessions", "Times that this node asked another one for missing registrations by packets.",
+                "packet_sessions", "Requests for missing changes sent to a peer over UDP.",
                 counters.packetSessions),
             counter(
                 "packet_sessions_failed",
-                "Times that missing registrations were too many for packets and were fetched over TCP.",
+                "Times the missing changes did not fit in UDP packets and were fetched over TCP.",
                 counters.packetSessionsFailed),
             counter(
-                "divergence", "Times that nodes which should have been equal had different registrations.",
+                "divergence", "Times this node and a peer had seen the same writes but held different entries.",
                 counters.divergences),
             counter(
-                "repairs", "Times that all registrations were taken over from another node to mend a difference.",
+                "repairs", "Full syncs from a peer to repair a divergence.",
                 counters.repairs),
             counter(
-                "fresh_starts", "Times that this node rejoined its cluster after more than a day without a sync.",
+                "fresh_starts", "Times this node rejoined the cluster after more than a day without a sync.",
                 counters.freshStarts),
             counter(
-                "standstills", "Times that this process had stood still, so that leases were given more time.",
+                "standstills", "Process pauses after which leases were extended.",
                 counters.standstills),
             family(
-                "messages_dropped_total", .counter, "Replication messages of other nodes that were refused, by reason.",
+                "messages_dropped_total", .counter,
+                "Replication messages from other nodes that were rejected, by reason.",
                 [
                     MetricSample(counters.badFrames, labels: [("reason", "malformed")]),
                     MetricSample(counters.unknownVersions, labels: [("reason", "version")]),
@@ -103,35 +105,35 @@ enum ReplicationMetrics {
         return [
             family(
                 "sync_started_total", .counter,
-                "Transfers of registrations between nodes that were begun: fetched (pulled) or given (served).",
+                "Syncs started, by side: pulled from a peer or served to a peer.",
                 sides(\.started)),
             family(
-                "sync_completed_total", .counter, "Transfers of registrations between nodes that were completed.",
+                "sync_completed_total", .counter, "Syncs with a peer that completed, by side.",
                 sides(\.completed)),
             family(
-                "sync_aborted_total", .counter, "Transfers of registrations between nodes that broke off.",
+                "sync_aborted_total", .counter, "Syncs with a peer that were aborted, by side.",
                 sides(\.aborted)),
             family(
                 "sync_busy_total", .counter,
-                "Transfers of registrations between nodes that were put off, since a node was busy.", sides(\.busy)),
+                "Syncs postponed because a node was busy, by side.", sides(\.busy)),
             family(
                 "sync_reset_total", .counter,
-                "Transfers between nodes that carried all registrations, not only differences.", sides(\.resets)),
+                "Syncs that transferred the full state instead of the differences, by side.", sides(\.resets)),
             family(
-                "sync_operations_total", .counter, "Registrations and removals carried by transfers between nodes.",
+                "sync_operations_total", .counter, "Writes and deletes transferred by syncs, by side.",
                 sides(\.operations)),
             family(
-                "sync_seconds_total", .counter, "Time that transfers of registrations between nodes took, in seconds.",
+                "sync_seconds_total", .counter, "Time spent in syncs with peers, in seconds.",
                 [seconds(sync.pulled, "pulled"), seconds(sync.served, "served")]),
             family(
-                "sync_bytes_total", .counter, "Data carried by transfers of registrations between nodes, in bytes.",
+                "sync_bytes_total", .counter, "Bytes transferred by syncs with peers.",
                 [
                     MetricSample(sync.bytesIn, labels: [("way", "in")]),
                     MetricSample(sync.bytesOut, labels: [("way", "out")]),
                 ]),
             family(
                 "sync_failures_total", .counter,
-                "Transfers of registrations between nodes that were given up, by reason.",
+                "Syncs with a peer that failed, by reason.",
                 [
                     ("limit", sync.streamsBeyondLimit), ("hello", sync.badHellos),
                     ("not_authentic", sync.notAuthentic), ("malformed", sync.malformed),
@@ -144,25 +146,25 @@ enum ReplicationMetrics {
     private static func leases(_ status: ReplicationStatus) -> [MetricFamily] {
         [
             counter(
-                "leases_adopted", "Leases of other nodes that this node took over to count.", status.leases.adopted),
+                "leases_adopted", "Leases that this node took over from other nodes.", status.leases.adopted),
             counter(
-                "leases_preserved", "Leases that had run out and were kept by --preservation.",
+                "leases_preserved", "Expired leases that --preservation retained.",
                 status.leases.preserved),
             counter(
                 "leases_ended_as_steward",
-                "Leases that this node ended in place of the one that had counted them and is gone.",
+                "Leases that this node expired as the successor of a failed or departed owner.",
                 status.leases.endedAsSteward),
             counter(
-                "heartbeat_batches", "Messages that pass heartbeats on to the nodes that count their leases.",
+                "heartbeat_batches", "Heartbeat batches forwarded to the nodes that own the leases.",
                 status.leases.batches),
             counter(
-                "heartbeat_batches_repeated", "Messages with heartbeats that were sent again, since no answer came.",
+                "heartbeat_batches_repeated", "Heartbeat batches retransmitted because they got no response.",
                 status.leases.repeats),
             counter(
-                "heartbeat_batches_unanswered", "Messages with heartbeats that the node they went to never answered.",
+                "heartbeat_batches_unanswered", "Heartbeat batches that never got a response.",
                 status.leases.unanswered),
             counter(
-                "adoptions_failed", "Leases of nodes that are gone which this node could not take over.",
+                "adoptions_failed", "Leases of failed or departed nodes that this node could not take over.",
                 status.counters.adoptionsFailed),
         ]
     }
@@ -175,27 +177,27 @@ enum ReplicationMetrics {
             case .fence(let fence): fence.offsetMilliseconds
             }
         return [
-            gauge("peers", "Other nodes that this one exchanges registrations with.", status.peers.count),
+            gauge("peers", "Other nodes that this node replicates with.", status.peers.count),
             gauge(
-                "ready", "1 when this node has all registrations that the cluster had when it joined, else 0.",
+                "ready", "1 if this node has completed its initial sync with the cluster, otherwise 0.",
                 status.phase == .ready ? 1 : 0),
             gauge(
                 "preserving",
-                "1 while registrations are kept although their leases have run out (--preservation), else 0.",
+                "1 if --preservation is retaining instances with expired leases, otherwise 0.",
                 status.preserves ? 1 : 0),
             gauge(
-                "leases_overdue", "Leases that have run out and are kept by this node now (--preservation).",
+                "leases_overdue", "Expired leases that this node currently retains because of --preservation.",
                 status.preservedLeases),
             family(
                 "clock_offset_seconds", .gauge,
-                "How far the other nodes' clocks are ahead of this one's, in seconds; 0 below half a second.",
+                "How far the peers' clocks are ahead of this node's clock, in seconds; 0 if under 0.5.",
                 [MetricSample(Double(offset) / 1_000)]),
-            gauge("queue_keys", "Changed registrations that wait to be told to other nodes.", status.queued.count),
+            gauge("queue_keys", "Changed entries waiting to be announced to other nodes.", status.queued.count),
             gauge(
-                "queue_bytes", "Memory taken by changes that wait to be told to other nodes, in bytes.",
+                "queue_bytes", "Size of the changes waiting to be announced to other nodes, in bytes.",
                 status.queued.bytes),
             counter(
-                "inbox_dropped", "Replication messages dropped, since they came faster than this node read them.",
+                "inbox_dropped", "Incoming replication messages dropped because the receive queue was full.",
                 status.messagesDropped),
         ]
     }

@@ -12,37 +12,37 @@ enum ServerMetrics {
         let answers = ["answered", "nodata", "nxdomain", "refused", "formerr", "servfail", "other", "dropped"]
         var families = [
             counter(
-                "regdns_dns_queries_total", "DNS questions received over UDP and TCP, malformed ones too.",
+                "regdns_dns_queries_total", "DNS queries received over UDP and TCP, including malformed ones.",
                 sum("queries")),
             MetricFamily(
                 "regdns_dns_responses_total", .counter,
-                help: "What became of DNS questions that this node answered itself: answered (with records), nodata "
-                    + "(the name exists without such records), an error code, or dropped (no answer at all).",
+                help: "DNS queries that this node resolved itself, by outcome: answered (with records), nodata (the "
+                    + "name has no records of that type), an error code, or dropped (no response).",
                 samples: answers.map { MetricSample(sum($0), labels: [("outcome", $0)]) }),
             ProcessMetrics.latency(dns.latency),
             counter(
                 "regdns_dns_truncated_total",
-                "DNS answers with the flag TC: not all records fitted, and the client may ask again over TCP.",
+                "DNS responses sent with the TC (truncated) flag.",
                 sum("truncated")),
             counter(
                 "regdns_dns_preserved_total",
-                "DNS answers that hold only registrations whose leases are over and which --preservation keeps.",
+                "DNS responses that contain only expired instances retained by --preservation.",
                 sum("preserved")),
             counter(
                 "regdns_dns_composed_total",
-                "DNS answers put together anew since the name had changed, or is one whose answers are not kept.",
+                "DNS responses built on demand because the name had changed or its response is not cached.",
                 sum("composed")),
             counter(
-                "regdns_dns_unsent_total", "DNS answers that the kernel refused to send over UDP.", sum("unsent")),
+                "regdns_dns_unsent_total", "DNS responses that the kernel failed to send over UDP.", sum("unsent")),
             gauge(
-                "regdns_dns_names", "Names that the DNS answers because of registrations.", dns.view.counts.names),
+                "regdns_dns_names", "DNS names that exist because of registrations.", dns.view.counts.names),
             gauge(
                 "regdns_dns_retired_blocks",
-                "Replaced DNS answers whose memory is still held, since a thread may be reading them.",
+                "Replaced DNS responses whose memory is not yet freed because a thread may be reading them.",
                 dns.view.counts.retired),
             gauge(
                 "regdns_dns_known_members",
-                "Registrations of larger services as they were in the last answer, so that the next one is quick.",
+                "Instances of large services that are cached to speed up building the next DNS response.",
                 dns.view.counts.known),
             gauge(
                 "regdns_dns_retained_names",
@@ -54,11 +54,11 @@ enum ServerMetrics {
                 dns.view.retainedNames.evictions),
             gauge(
                 "regdns_dns_answer_bytes",
-                "Memory of the DNS answers that are kept until their names change, in bytes.",
+                "Memory used by cached DNS responses for local names, in bytes.",
                 dns.view.answerMemory.octets),
             counter(
                 "regdns_dns_answer_evictions_total",
-                "DNS answers dropped before their names changed, since others needed the memory.",
+                "Cached DNS responses for local names evicted because of the memory limit.",
                 dns.view.answerMemory.dropped),
         ]
         for (name, help, value) in dns.transportCounts {
@@ -71,12 +71,12 @@ enum ServerMetrics {
     static func forwarder(_ counters: ForwarderCounters) -> [MetricFamily] {
         [
             counter(
-                "regdns_forward_queries_total", "DNS questions for names of others, to be answered by forwarders.",
+                "regdns_forward_queries_total", "DNS queries for external names handled by the forwarder.",
                 counters.queries),
             MetricFamily(
                 "regdns_forward_cache_total", .counter,
-                help: "Looks into the cache of forwarded DNS answers: hit, miss, or stale (an expired answer served "
-                    + "since no forwarder answered).",
+                help: "Forwarding cache lookups, by outcome: hit, miss, or stale (an expired response was served "
+                    + "because no upstream responded).",
                 samples: [
                     MetricSample(counters.cacheHits, labels: [("outcome", "hit")]),
                     MetricSample(counters.cacheMisses, labels: [("outcome", "miss")]),
@@ -84,38 +84,39 @@ enum ServerMetrics {
                 ]),
             counter(
                 "regdns_forward_cache_evictions_total",
-                "Forwarded DNS answers dropped from the cache before their end, since it was full.",
+                "Responses evicted from the forwarding cache before they expired because it was full.",
                 counters.cacheEvictions),
-            gauge("regdns_forward_cache_entries", "Forwarded DNS answers in the cache now.", counters.cacheEntries),
+            gauge(
+                "regdns_forward_cache_entries", "Responses currently in the forwarding cache.", counters.cacheEntries),
             counter(
-                "regdns_forward_upstream_queries_total", "Queries sent to forwarders, repeated ones too.",
+                "regdns_forward_upstream_queries_total", "Queries sent to upstream servers, including retries.",
                 counters.upstreamQueries),
             counter(
-                "regdns_forward_retries_total", "Queries sent to a forwarder because one before had failed.",
+                "regdns_forward_retries_total", "Upstream queries sent because an earlier attempt failed.",
                 counters.retries),
             counter(
-                "regdns_forward_timeouts_total", "Queries that a forwarder did not answer in time.",
+                "regdns_forward_timeouts_total", "Upstream queries that timed out.",
                 counters.timeouts),
             counter(
                 "regdns_forward_unreachable_total",
-                "Queries that did not reach a forwarder, or whose connection it closed.", counters.networkErrors),
+                "Upstream queries that failed with a network error or a closed connection.", counters.networkErrors),
             counter(
                 "regdns_forward_tcp_fallbacks_total",
-                "Queries sent to a forwarder again over TCP, since its answer over UDP was cut.",
+                "Upstream queries retried over TCP because the UDP response was truncated.",
                 counters.tcpFallbacks),
             counter(
                 "regdns_forward_coalesced_total",
-                "Forwarded DNS questions that waited for the answer to an equal one already under way.",
+                "Forwarded queries that shared the response to an identical query in flight.",
                 counters.coalesced),
             counter(
                 "regdns_forward_dropped_total",
-                "DNS questions not forwarded, since too many were under way already.", counters.dropped),
+                "Queries not forwarded because too many were in flight.", counters.dropped),
             counter(
                 "regdns_forward_unsuitable_packets_total",
-                "Packets from forwarders' addresses that answered no question under way; many may be forgeries.",
+                "Packets from upstream addresses that matched no query in flight; many may indicate spoofing.",
                 counters.unsuitablePackets),
             gauge(
-                "regdns_forward_in_flight", "DNS questions that wait for a forwarder now.", counters.inFlight),
+                "regdns_forward_in_flight", "Queries currently waiting for an upstream server.", counters.inFlight),
         ]
     }
 
@@ -129,42 +130,43 @@ enum ServerMetrics {
         return [
             MetricFamily(
                 "regdns_etcd_requests_total", .counter,
-                help: "Requests to etcd's v2 and v3 APIs, by method and outcome.", samples: samples),
+                help: "etcd v2 and v3 API requests, by method and outcome.", samples: samples),
             gauge(
-                "regdns_etcd_connections", "Connections to the etcd port that are open now.", counters.connectionsOpen),
+                "regdns_etcd_connections", "Open connections to the etcd port.", counters.connectionsOpen),
             counter(
                 "regdns_etcd_connections_over_limit_total",
-                "Connections to the etcd port closed at once, since too many were open.",
+                "Connections to the etcd port rejected because of the connection limit.",
                 counters.connectionsOverLimit),
             counter(
                 "regdns_etcd_http2_connections_total",
-                "Connections to the etcd port that spoke HTTP/2, as clients of the v3 API do.",
+                "HTTP/2 connections to the etcd port, as used by v3 clients.",
                 counters.http2Connections),
             MetricFamily(
                 "regdns_etcd_handshakes_failed_total", .counter,
-                help: "Connections to the etcd port that did not agree on TLS, by what happened.",
+                help: "Failed TLS handshakes on the etcd port, by event.",
                 samples: counters.handshakesFailed.sorted { $0.key.rawValue < $1.key.rawValue }.map {
                     MetricSample($0.value, labels: [("event", $0.key.rawValue)])
                 }),
-            gauge("regdns_etcd_watches", "Watches of etcd's v2 API that are open now.", counters.watches),
+            gauge("regdns_etcd_watches", "Open etcd v2 watches.", counters.watches),
             counter(
-                "regdns_etcd_watches_refused_total", "Watches of etcd's v2 API refused, since too many were open.",
+                "regdns_etcd_watches_refused_total", "etcd v2 watches rejected because of the watch limit.",
                 counters.watchesRefused),
             counter(
-                "regdns_etcd_watches_cut_total", "Watches of etcd's v2 API ended, since their clients did not keep up.",
+                "regdns_etcd_watches_cut_total", "etcd v2 watches closed because the client read too slowly.",
                 counters.watchesCut),
             gauge(
-                "regdns_etcd_v2_history_bytes", "Memory held by the etcd v2 event histories of all tenants.",
+                "regdns_etcd_v2_history_bytes",
+                "Memory used by the etcd v2 event histories of all namespaces, in bytes.",
                 counters.historyBytes),
             counter(
                 "regdns_etcd_v2_responses_over_limit_total",
                 "etcd v2 reads rejected because the response would be too large.", counters.responsesOverLimit),
             counter(
                 "regdns_etcd_v2_locks_refused_total",
-                "Comparisons of etcd's v2 API refused, since a cluster without --store etcd cannot hold locks.",
+                "etcd v2 conditional writes rejected because a gossip cluster cannot provide locks.",
                 counters.locksRefused),
             counter(
-                "regdns_etcd_malformed_requests_total", "Requests to the etcd port that were no valid HTTP.",
+                "regdns_etcd_malformed_requests_total", "Malformed HTTP requests to the etcd port.",
                 counters.malformedRequests),
         ] + grpc(counters.grpc) + v3(counters.v3) + (counters.wide.map(wide) ?? [])
     }
@@ -172,15 +174,15 @@ enum ServerMetrics {
     static func etcdTenants(_ counts: EtcdTenants.Counts) -> [MetricFamily] {
         [
             gauge(
-                "regdns_etcd_tenants", "Tenants beside the default one whose keys are open to etcd's APIs now.",
+                "regdns_etcd_tenants", "Namespaces other than the default that are currently loaded for the etcd APIs.",
                 counts.open),
             counter(
                 "regdns_etcd_tenants_dropped_total",
-                "Tenants whose keys were closed to make room for others; they open again when asked for.",
+                "Namespaces unloaded from the etcd APIs to make room for others; they reload on demand.",
                 counts.dropped),
             counter(
                 "regdns_etcd_tenants_refused_total",
-                "Requests to etcd's APIs refused, since the keys of too many tenants were in use.", counts.refused),
+                "etcd API requests rejected because too many namespaces were in use.", counts.refused),
         ]
     }
 
@@ -188,50 +190,50 @@ enum ServerMetrics {
         [
             gauge(
                 "regdns_etcd_wide_followed",
-                "1 while all keys of the etcd cluster behind this node are followed for clients of the v2 API, else 0.",
+                "1 if this node is watching all keys of the etcd store for v2 clients, otherwise 0.",
                 counts.isFollowed ? 1 : 0),
             counter(
                 "regdns_etcd_wide_starts_total",
-                "Times that this node began to follow all keys of the etcd cluster behind it.", counts.starts),
+                "Times this node started watching all keys of the etcd store.", counts.starts),
             counter(
                 "regdns_etcd_wide_refused_total",
-                "Requests of etcd's v2 API refused, since not all keys of the cluster could be followed.",
+                "etcd v2 requests rejected because this node could not watch all keys of the etcd store.",
                 counts.refused),
             counter(
                 "regdns_etcd_wide_over_limit_total",
-                "Times that the etcd cluster behind this node had too many keys to follow them all.", counts.overLimit),
+                "Times the etcd store had too many keys to watch them all.", counts.overLimit),
         ]
     }
 
     private static func v3(_ counters: EtcdV3Counters) -> [MetricFamily] {
         [
             gauge(
-                "regdns_etcd_v3_watch_streams", "Streams of etcd's v3 API that carry watches now.",
+                "regdns_etcd_v3_watch_streams", "Open etcd v3 watch streams.",
                 counters.watchStreams),
-            gauge("regdns_etcd_v3_watches", "Watches of etcd's v3 API that are open now.", counters.watchers),
+            gauge("regdns_etcd_v3_watches", "Open etcd v3 watches.", counters.watchers),
             counter(
-                "regdns_etcd_v3_watch_events_total", "Changes sent to watches of etcd's v3 API.", counters.watchEvents),
+                "regdns_etcd_v3_watch_events_total", "Events sent to etcd v3 watches.", counters.watchEvents),
             counter(
-                "regdns_etcd_v3_watch_responses_total", "Messages with changes sent to watches of etcd's v3 API.",
+                "regdns_etcd_v3_watch_responses_total", "Responses with events sent to etcd v3 watches.",
                 counters.watchResponses),
             counter(
                 "regdns_etcd_v3_watches_over_limit_total",
-                "Watches of etcd's v3 API refused, since there were too many.", counters.watchersOverLimit),
+                "etcd v3 watches rejected because of the watch limit.", counters.watchersOverLimit),
             counter(
                 "regdns_etcd_v3_watches_behind_total",
-                "Times that a watch of etcd's v3 API was behind and read past changes to catch up.",
+                "Times an etcd v3 watch fell behind and caught up from the change history.",
                 counters.watchersBehind),
             counter(
                 "regdns_etcd_v3_watches_compacted_total",
-                "Watches of etcd's v3 API cancelled, since the changes they asked for are no longer kept.",
+                "etcd v3 watches cancelled because the requested revision was compacted.",
                 counters.watchersCompacted),
             counter(
                 "regdns_etcd_v3_streams_unread_total",
-                "Streams of etcd's v3 API ended, since their clients did not read.",
+                "etcd v3 streams closed because the client stopped reading.",
                 counters.streamsUnread),
             counter(
                 "regdns_etcd_v3_locks_refused_total",
-                "Transactions of etcd's v3 API refused, since a cluster without --store etcd cannot hold locks.",
+                "etcd v3 transactions rejected because a gossip cluster cannot provide locks.",
                 counters.locksRefused),
         ]
     }
@@ -241,10 +243,11 @@ enum ServerMetrics {
         [
             MetricFamily(
                 "regdns_http2_connections_cut_total", .counter,
-                help: "HTTP/2 connections to the HTTP port that were cut, by reason.", samples: cuts(counters)),
+                help: "HTTP/2 connections to the HTTP port that the server closed forcibly, by reason.",
+                samples: cuts(counters)),
             counter(
                 "regdns_http2_requests_refused_total",
-                "Requests over HTTP/2 to the HTTP port refused, since the memory for requests was used up.",
+                "HTTP/2 requests to the HTTP port rejected because of the request memory limit.",
                 counters.memoryOverLimit),
         ]
     }
@@ -268,21 +271,21 @@ enum ServerMetrics {
         ].map { MetricSample($0.1, labels: [("reason", $0.0)]) }
         return [
             MetricFamily(
-                "regdns_grpc_calls_total", .counter, help: "gRPC calls of etcd's v3 API that have ended, by status.",
+                "regdns_grpc_calls_total", .counter, help: "Completed etcd v3 gRPC calls, by status.",
                 samples: calls),
-            gauge("regdns_grpc_calls", "gRPC calls of etcd's v3 API that are under way now.", counters.callsOpen),
+            gauge("regdns_grpc_calls", "etcd v3 gRPC calls in progress.", counters.callsOpen),
             counter(
-                "regdns_grpc_messages_received_total", "gRPC messages received from clients of etcd's v3 API.",
+                "regdns_grpc_messages_received_total", "gRPC messages received from etcd v3 clients.",
                 counters.messagesReceived),
             counter(
-                "regdns_grpc_messages_sent_total", "gRPC messages sent to clients of etcd's v3 API.",
+                "regdns_grpc_messages_sent_total", "gRPC messages sent to etcd v3 clients.",
                 counters.messagesSent),
             MetricFamily(
                 "regdns_grpc_calls_refused_total", .counter,
-                help: "gRPC calls of etcd's v3 API that were refused or cut off, by reason.", samples: refusals),
+                help: "etcd v3 gRPC calls rejected or aborted, by reason.", samples: refusals),
             MetricFamily(
                 "regdns_grpc_connections_cut_total", .counter,
-                help: "gRPC connections of etcd's v3 API that were cut, by reason.",
+                help: "etcd v3 gRPC connections that the server closed forcibly, by reason.",
                 samples: cuts(counters)),
         ]
     }
@@ -301,11 +304,11 @@ extension QueryLogWriter: ServerPart {
         guard tap.isOn || counts.written > 0 else { return [] }
         return [
             ServerMetrics.counter(
-                "regdns_dns_query_log_written_total", "DNS questions written to the log of --query-log.",
+                "regdns_dns_query_log_written_total", "DNS queries written to the query log.",
                 counts.written),
             ServerMetrics.counter(
                 "regdns_dns_query_log_left_out_total",
-                "DNS questions that the log of --query-log lacks: too many came at once, or its file took no more.",
+                "DNS queries dropped from the query log because the buffer was full or the write failed.",
                 counts.leftOut),
         ]
     }

@@ -11,14 +11,14 @@ struct SolitudeWatch: Sendable {
         var text: String {
             switch self {
             case .nobodyAnswers:
-                "no other member has answered since the start, and names that only they know are denied: "
-                    + "check --join or --join-dir, and that the others run and can be reached"
+                "no other member has responded since startup, so names registered on other nodes get NXDOMAIN; "
+                    + "check --join or --join-dir, and that the other nodes are running and reachable"
             case .nobodyIsNamed:
-                "this node was told of no other member, those that it knew before do not answer, and names that only "
-                    + "they know are denied: name all nodes in --join"
+                "no seed nodes are configured and no previous peer responds, so names registered on other "
+                    + "nodes get NXDOMAIN; list all nodes in --join"
             case .willForget:
-                "this node was told of no other member: after a restart it denies the names that they know until one "
-                    + "of them calls, up to 30 s; name all nodes in --join"
+                "no seed nodes are configured: after a restart, names registered on other nodes get NXDOMAIN "
+                    + "until a peer reconnects, for up to 30 s; list all nodes in --join"
             }
         }
     }

@@ -64,7 +64,7 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
         do throws(UserError) {
             let end = try renew(&followed)
             state.withLock { $0 = State(followed: followed, end: end) }
-            logger.notice("certificates for \(purpose) read")
+            logger.notice("reloaded TLS certificates for \(purpose)")
         } catch {
             let isNew = state.withLock { state in
                 defer { if isSure { state.problem = error } }
@@ -72,7 +72,7 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
                 state.isDoubtful = !isSure
                 return isSure && state.problem != error
             }
-            if isNew { logger.error("\(error.place); the certificates read before stay in use") }
+            if isNew { logger.error("\(error.place); keeping the current certificates") }
         }
     }
 

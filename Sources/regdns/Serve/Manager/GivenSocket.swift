@@ -24,8 +24,8 @@ struct GivenSocket: Hashable, Sendable {
         }
         guard let count = Int(text), (0...countMax).contains(count) else {
             throw UserError(
-                what: "LISTEN_FDS", why: "\(PlainText.quoted(text)) is not a number of sockets",
-                remedy: "expected 0 to \(countMax), as systemd sets it")
+                what: "LISTEN_FDS", why: "\(PlainText.quoted(text)) is not a valid socket count",
+                remedy: "expected a number from 0 to \(countMax), as set by systemd")
         }
         let names = environment["LISTEN_FDNAMES"].map {
             $0.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
@@ -33,7 +33,7 @@ struct GivenSocket: Hashable, Sendable {
         if let names, names.count != count, count > 0 {
             throw UserError(
                 what: "LISTEN_FDNAMES", why: "has \(names.count) names for \(count) sockets",
-                remedy: "expected one for each, as systemd sets it")
+                remedy: "expected one name per socket, as set by systemd")
         }
         return try (0..<count).map { number throws(UserError) in
             try GivenSocket(firstDescriptor + Int32(number), names?[number] ?? "")
@@ -46,20 +46,20 @@ struct GivenSocket: Hashable, Sendable {
         let what = Self.place(descriptor, name)
         func refuse(_ why: String, _ remedy: String) -> UserError { UserError(what: what, why: why, remedy: remedy) }
         guard ManagerCalls.keepFromChildren(descriptor) else {
-            throw refuse("is not open", "let the service manager open as many sockets as LISTEN_FDS says")
+            throw refuse("is not open", "the service manager must pass as many sockets as LISTEN_FDS specifies")
         }
         let listen = "expected ListenStream= or ListenDatagram= with an IP address and a port"
-        guard let facts = SocketFacts(descriptor) else { throw refuse("is no socket", listen) }
+        guard let facts = SocketFacts(descriptor) else { throw refuse("is not a socket", listen) }
         guard let address = facts.address, let endpoint = SocketEndpoint(address) else {
-            throw refuse("is a socket of another family than IPv4 and IPv6", listen)
+            throw refuse("is not an IPv4 or IPv6 socket", listen)
         }
         self.endpoint = endpoint
         isStream = facts.isStream
         guard facts.isStream || facts.isDatagram else {
-            throw refuse("takes neither connections nor datagrams", listen)
+            throw refuse("is not a stream or datagram socket", listen)
         }
         guard !facts.isStream || facts.isListening else {
-            throw refuse("is a connection, and the server takes them itself", "set Accept=no in its socket unit")
+            throw refuse("is a connected socket, not a listening socket", "set Accept=no in its socket unit")
         }
     }
 
@@ -67,7 +67,7 @@ struct GivenSocket: Hashable, Sendable {
     var place: String { Self.place(descriptor, name) + " (\(endpoint), \(isStream ? "stream" : "datagram"))" }
 
     private static func place(_ descriptor: Int32, _ name: String) -> String {
-        "socket \(descriptor)\(name.isEmpty ? "" : " '\(name)'") of the service manager"
+        "socket \(descriptor)\(name.isEmpty ? "" : " '\(name)'") from the service manager"
     }
 }
 
@@ -106,7 +106,7 @@ struct GivenSockets: Sendable {
             let use = try Self.use(of: socket, beside: sockets, values)
             guard socket.isStream || use.takesDatagrams else {
                 throw UserError(
-                    what: socket.place, why: "--\(use.rawValue) takes connections and no datagrams",
+                    what: socket.place, why: "--\(use.rawValue) needs a stream socket, not a datagram socket",
                     remedy: "use ListenStream= in its socket unit")
             }
             byUse[use, default: []].append(socket)
@@ -115,8 +115,9 @@ struct GivenSockets: Sendable {
         let streams = gossip.count { $0.isStream }
         guard streams <= 1, gossip.count - streams <= 1, Set(gossip.map(\.endpoint)).count <= 1 else {
             throw UserError(
-                what: gossip.last?.place ?? "", why: "--gossip has one address, with one socket of each kind",
-                remedy: "leave one ListenStream= and one ListenDatagram= with the same address")
+                what: gossip.last?.place ?? "",
+                why: "--gossip needs one stream and one datagram socket on the same address",
+                remedy: "configure exactly one ListenStream= and one ListenDatagram= with the same address")
         }
         for use in Use.allCases { take(use, &values) }
     }
@@ -132,7 +133,7 @@ struct GivenSockets: Sendable {
                 byUse[use] = nil
                 return values.note(
                     "\(sockets.map(\.place).joined(separator: ", ")): has no effect: \(values.place(name)) is off, "
-                        + "and who connects there waits in vain; stop its socket unit")
+                        + "so clients that connect to it will hang; stop its socket unit")
             }
             if Set(given) != Set(addresses) {
                 values.note("\(values.place(name)) has no effect: the service manager has opened \(shown)")
@@ -169,7 +170,7 @@ struct GivenSockets: Sendable {
         let names = Use.allCases.map(\.rawValue)
         let nearest = EditDistance.nearest(to: socket.name, among: names).map { "did you mean '\($0)'? " } ?? ""
         throw UserError(
-            what: socket.place, why: "nothing says what it is for",
+            what: socket.place, why: "cannot determine which listener it is for",
             remedy: nearest
                 + "set FileDescriptorName= in its socket unit to \(names.dropLast().joined(separator: ", ")) "
                 + "or \(names.last ?? "")")

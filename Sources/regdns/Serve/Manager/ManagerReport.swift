@@ -31,6 +31,6 @@ struct ManagerReport: Service, ServerPart {
         }
         if !notReady.isEmpty { return "Not ready: \(shown(notReady))" }
         let faults = degradations.map { "\($0.what): \($0.why)" }
-        return faults.isEmpty ? "Ready: \(place)" : "Ready, but \(shown(faults))"
+        return faults.isEmpty ? "Ready: \(place)" : "Degraded: \(shown(faults))"
     }
 }

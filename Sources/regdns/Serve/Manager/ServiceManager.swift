@@ -53,7 +53,7 @@ final class ServiceManager: Sendable {
         socket = place.isEmpty ? nil : NotifySocket(place)
         warnings =
             place.isEmpty || socket != nil
-            ? [] : ["NOTIFY_SOCKET has no effect: \(PlainText.quoted(place)) is no socket of this machine"]
+            ? [] : ["NOTIFY_SOCKET has no effect: \(PlainText.quoted(place)) is not a valid Unix socket address"]
         let isForUs = environment["WATCHDOG_PID"].map { $0 == "\(pid)" } ?? true
         let microseconds = environment["WATCHDOG_USEC"].flatMap { Int64($0) } ?? 0
         lifeSignPause = isForUs && microseconds > 1 ? .microseconds(microseconds / 2) : nil
@@ -122,7 +122,7 @@ final class ServiceManager: Sendable {
         guard move(from: .ready, to: .reloading) else { return }
         // The clock of `CLOCK_MONOTONIC`, by which the manager tells this message from those before its order.
         let now = NIODeadline.now().uptimeNanoseconds / 1_000
-        send(["RELOADING=1", "MONOTONIC_USEC=\(now)", Self.shown("Reading settings and files again")])
+        send(["RELOADING=1", "MONOTONIC_USEC=\(now)", Self.shown("Reloading configuration")])
     }
 
     func reloaded() {
@@ -138,7 +138,7 @@ final class ServiceManager: Sendable {
         send(
             [
                 "STOPPING=1", Self.extending(by: time + .seconds(5)),
-                Self.shown("Stopping: takes \(DurationText.format(time)) at most"),
+                Self.shown("Stopping (timeout \(DurationText.format(time)))"),
             ])
     }
 

@@ -22,8 +22,8 @@ final class DnstapFile: Sendable {
             try state.withLock { try begin(&$0) }
         } catch {
             throw UserError(
-                what: "--dnstap \(path)", why: "it cannot be written",
-                remedy: "name a file in a folder that exists and may be written to")
+                what: "--dnstap \(path)", why: "cannot write to the file",
+                remedy: "use a path in an existing, writable directory")
         }
     }
 

@@ -68,9 +68,9 @@ final class DnstapPart: Service, ServerPart {
         }
         guard isNew else { return }
         if let reason {
-            logger.warning("\(place) \(reason); questions wait, and too many are left out")
+            logger.warning("dnstap output \(place) \(reason); messages are dropped once the buffer is full")
         } else {
-            logger.notice("\(place) is told of questions")
+            logger.notice("sending dnstap messages to \(place)")
         }
     }
 
@@ -150,15 +150,15 @@ final class DnstapPart: Service, ServerPart {
         [
             MetricFamily(
                 "regdns_dnstap_connected", .gauge,
-                help: "1 while the collector or file of --dnstap takes questions, else 0.",
+                help: "1 if the --dnstap collector or file is accepting messages, otherwise 0.",
                 value: problem.withLock { $0 } == nil ? 1 : 0),
             MetricFamily(
                 "regdns_dnstap_written_total", .counter,
-                help: "Questions, those to forwarders too, that the collector or file of --dnstap was told of.",
+                help: "DNS queries written to dnstap, including queries sent upstream.",
                 value: written.load(ordering: .relaxed)),
             MetricFamily(
                 "regdns_dnstap_left_out_total", .counter,
-                help: "Questions that it was not told of: too many waited, or the connection broke.",
+                help: "DNS queries not written to dnstap because the buffer was full or the connection failed.",
                 value: tap.leftOut + lost.load(ordering: .relaxed)),
         ]
     }

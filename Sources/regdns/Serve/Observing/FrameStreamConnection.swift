@@ -71,11 +71,11 @@ struct FrameStreamConnection: Sendable {
     static func reason(of error: any Error) -> String {
         switch error {
         case let error as NIOConnectionError:
-            error.connectionErrors.first.map { reason(of: $0.error) } ?? "has no address"
+            error.connectionErrors.first.map { reason(of: $0.error) } ?? "does not resolve to an address"
         case let error as IOError: "cannot be reached: \(Errno(rawValue: error.errnoCode))"
-        case is FrameStreamReplies.Malformed: "does not speak Frame Streams with dnstap"
-        case ChannelError.connectTimeout: "does not accept the connection in time"
-        case is ChannelError, is Closed: "closed the connection, or was silent"
+        case is FrameStreamReplies.Malformed: "does not support dnstap over Frame Streams"
+        case ChannelError.connectTimeout: "did not accept the connection before the timeout"
+        case is ChannelError, is Closed: "closed the connection or stopped responding"
         default: "cannot be reached: \(error)"
         }
     }

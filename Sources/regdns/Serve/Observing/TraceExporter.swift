@@ -132,8 +132,9 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
             let reply = try await agent.send(request)
             switch reply.status {
             case 200..<300: return .taken
-            case 429, 502, 503, 504: return .notNow("\(agent.origin) takes no traces now (status \(reply.status))")
-            default: return .refused("\(agent.origin) refuses traces (status \(reply.status))")
+            case 429, 502, 503, 504:
+                return .notNow("trace collector \(agent.origin) is unavailable (status \(reply.status))")
+            default: return .refused("trace collector \(agent.origin) rejected the spans (status \(reply.status))")
             }
         } catch {
             // The next one is asked next time.
@@ -148,7 +149,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
             return problem != reason
         }
         guard isNew else { return }
-        if let reason { logger.warning("\(reason)") } else { logger.notice("the collector takes traces again") }
+        if let reason { logger.warning("\(reason)") } else { logger.notice("trace export recovered") }
     }
 
     // MARK: For operators
@@ -160,14 +161,15 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     func metrics() -> [MetricFamily] {
         [
             MetricFamily(
-                "regdns_traces_exported_total", .counter, help: "HTTP requests that the collector of --traces took.",
+                "regdns_traces_exported_total", .counter,
+                help: "Traced HTTP requests exported to the --traces collector.",
                 value: exported.load(ordering: .relaxed)),
             MetricFamily(
                 "regdns_traces_left_out_total", .counter,
-                help: "HTTP requests that the collector of --traces was not told of: too many waited, or it refused.",
+                help: "Traced HTTP requests dropped because the queue was full or the collector rejected them.",
                 value: leftOut.load(ordering: .relaxed)),
             MetricFamily(
-                "regdns_traces_waiting", .gauge, help: "HTTP requests that wait for the collector of --traces.",
+                "regdns_traces_waiting", .gauge, help: "Traced HTTP requests waiting to be exported.",
                 value: waiting.withLock { $0.count }),
         ]
     }

@@ -34,7 +34,7 @@ struct Announcement: Service, ServerPart {
             parts.complete(&line)
             StandardStreams.print(line.description)
             manager.ready(at: line.places)
-            logger.info("ready; registrations are kept \(whereabouts)")
+            logger.info("ready; registrations are stored \(whereabouts)")
         }
         try? await gracefulShutdown()
     }

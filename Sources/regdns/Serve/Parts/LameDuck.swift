@@ -22,7 +22,7 @@ final class LameDuck: Service, ServerPart {
         readiness.stopping()
         let time = endTime
         guard time > .zero else { return }
-        logger.notice("stopping: not ready, still answering", metadata: ["duration_ms": "\(time.wholeMilliseconds)"])
+        logger.notice("entering lame duck mode before shutdown", metadata: ["duration_ms": "\(time.wholeMilliseconds)"])
         try? await Task.sleep(for: time)
     }
 

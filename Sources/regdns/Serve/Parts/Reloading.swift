@@ -21,7 +21,7 @@ struct Reloading: Service, ServerPart {
                 for await _ in wishes {
                     self.manager.reloading()
                     self.logger.notice(
-                        "SIGHUP: reading settings, zone files, forwarders, certificates and keys again")
+                        "SIGHUP: reloading settings, zone files, upstreams, certificates and keys")
                     await self.settings.readAgain()
                     await self.parts.reload()
                     self.manager.reloaded()

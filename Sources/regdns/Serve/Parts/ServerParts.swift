@@ -61,7 +61,7 @@ final class ServerParts: Sendable {
             do {
                 try await tasks.waitForAll()
             } catch is CancellationError where isLate {
-                logger.warning("what was under way did not end in time and was cut off")
+                logger.warning("shutdown timed out; cancelled the remaining work")
             }
         }
     }
@@ -91,7 +91,7 @@ final class ServerParts: Sendable {
     func waitUntilReady(_ logger: Logger) async {
         for part in all {
             guard let reason = part.notReady else { continue }
-            logger.notice("listening, and not ready yet", metadata: ["reason": "\(reason)"])
+            logger.notice("listening, but not ready yet", metadata: ["reason": "\(reason)"])
             await part.waitUntilReady()
         }
     }
@@ -104,7 +104,8 @@ final class ServerParts: Sendable {
         }
         // A setting that nobody follows would seem to be in force.
         if let name = change.left.first {
-            throw UserError(what: "--\(name)", why: "no part of the server can change it now", remedy: "restart")
+            throw UserError(
+                what: "--\(name)", why: "cannot be changed while the server is running", remedy: "restart the server")
         }
         for step in steps { step() }
     }

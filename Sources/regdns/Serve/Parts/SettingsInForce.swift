@@ -44,13 +44,13 @@ final class SettingsInForce: ServerPart {
             guard let new = try await read() else { return }
             if let key = new.settings.unreadSettings {
                 throw UserError(
-                    what: "\(String(decoding: key, as: UTF8.self)) in the store", why: "cannot be read now",
-                    remedy: "send SIGHUP again when the store answers")
+                    what: "\(String(decoding: key, as: UTF8.self)) in the store", why: "cannot be read",
+                    remedy: "send SIGHUP again when the store is reachable")
             }
             try change(to: new)
             state.withLock { $0.problem = nil }
         } catch {
-            logger.error("\(error.line); all settings stay as they are")
+            logger.error("\(error.line); keeping the current settings")
             state.withLock { $0.problem = error }
         }
     }
@@ -72,10 +72,10 @@ final class SettingsInForce: ServerPart {
             state.now = (values, settings)
             state.waiting = waiting.map(\.name)
         }
-        for spec in ready { tell("a setting has changed", .notice, spec, old.values, values) }
+        for spec in ready { tell("setting changed", .notice, spec, old.values, values) }
         for spec in waiting {
             tell(
-                "a setting has changed in what is written, and needs a restart", .warning, spec, old.values, new.values)
+                "changed setting requires a restart", .warning, spec, old.values, new.values)
         }
         for warning in settings.warnings where !old.settings.warnings.contains(warning) { logger.warning("\(warning)") }
     }
@@ -116,7 +116,7 @@ final class SettingsInForce: ServerPart {
 
     var degradations: [OperationsDoor.Degradation] {
         state.withLock { $0.problem }.map {
-            [.init(what: "settings", why: "\($0.line); those from before stay in force")]
+            [.init(what: "settings", why: "\($0.line); the previous settings remain in effect")]
         } ?? []
     }
 
