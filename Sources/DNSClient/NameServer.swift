@@ -28,7 +28,7 @@ package struct NameServer: Sendable {
             self.transport = transport
             description =
                 switch failure {
-                case .silence: "does not answer over \(name)"
+                case .silence: "did not respond over \(name)"
                 case .closed: "closed the connection"
                 case .unreachable: "cannot be reached over \(name)"
                 }
@@ -87,9 +87,9 @@ package struct NameServer: Sendable {
                 let message = try Message(reading: octets)
                 self =
                     Self.answers(message, id: id, question)
-                    ? .answer(message) : .other(why: "answered another question")
+                    ? .answer(message) : .other(why: "sent a response that does not match the query")
             } catch {
-                self = .other(why: "sent a message that cannot be read: \(error)")
+                self = .other(why: "sent a malformed response: \(error)")
             }
         }
 

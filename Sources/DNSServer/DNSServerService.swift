@@ -176,7 +176,7 @@ package final class DNSServerService: Service {
             let interface = try XDPInterface(name: name, ordinary: ordinary)
             guard interface.isAsked else {
                 throw DNSServerError(
-                    flag: "--dns-xdp", value: name, reason: "no address of --dns can be asked from a network")
+                    flag: "--dns-xdp", value: name, reason: "no --dns address is reachable from the network")
             }
             let queues = interface.queueCount
             let workers = try (0..<UInt32(min(queues, configuration.threads))).map { queue in
@@ -187,7 +187,7 @@ package final class DNSServerService: Service {
                     logger: logger)
             }
             logger.info(
-                "DNS questions at an interface are answered by AF_XDP",
+                "serving DNS with AF_XDP",
                 metadata: [
                     "interface": "\(name)", "mode": "\(interface.mode)", "queues": "\(workers.count) of \(queues)",
                 ])
@@ -210,7 +210,7 @@ package final class DNSServerService: Service {
         else {
             throw DNSServerError(
                 flag: "--dns-threads", value: "\(configuration.threads)",
-                reason: "more than \(Epochs.readersMax) threads and event loops in all; use fewer threads or addresses")
+                reason: "needs more than \(Epochs.readersMax) threads and event loops; use fewer threads or addresses")
         }
         let box = EngineBox(engine, taps: configuration.taps.map { $0.makeRing() })
         box.value.stepBudget = stepBudget
@@ -304,54 +304,54 @@ package final class DNSServerService: Service {
         let xdp = bound.xdp.map(\.counts)
         return [
             (
-                "tcp_connections_open", "Clients connected to the DNS over TCP now.",
+                "tcp_connections_open", "Open DNS TCP connections.",
                 UInt64(max(0, tcp.open.load(ordering: .relaxed)))
             ),
             (
-                "tcp_connections_accepted_total", "Connections to the DNS over TCP that were taken.",
+                "tcp_connections_accepted_total", "DNS TCP connections accepted.",
                 tcp.accepted.load(ordering: .relaxed)
             ),
             (
-                "tcp_connections_refused_total", "Connections to the DNS over TCP closed at once: too many were open.",
+                "tcp_connections_refused_total", "DNS TCP connections rejected because of the connection limit.",
                 tcp.refused.load(ordering: .relaxed)
             ),
             (
-                "tcp_connections_timed_out_total", "Connections to the DNS over TCP closed since no question came.",
+                "tcp_connections_timed_out_total", "DNS TCP connections closed because they were idle.",
                 tcp.timedOut.load(ordering: .relaxed)
             ),
             (
                 "tcp_connections_unread_total",
-                "Connections to the DNS over TCP closed since their clients did not read the answers.",
+                "DNS TCP connections closed because the client stopped reading.",
                 tcp.unread.load(ordering: .relaxed)
             ),
             (
-                "udp_socket_failures_total", "System calls on the DNS's UDP sockets that failed.",
+                "udp_socket_failures_total", "Failed system calls on DNS UDP sockets.",
                 bound.workers.reduce(0) { $0 &+ $1.failureCount }
             ),
             (
-                "joined_answers_total", "DNS answers that left over UDP together with others to the same client.",
+                "joined_answers_total", "DNS UDP responses sent in one batch with other responses to the same client.",
                 bound.workers.reduce(0) { $0 &+ $1.joinedCount }
             ),
             (
                 "parted_answers_total",
-                "Times that DNS answers had to leave one by one, since the kernel would not send them together.",
+                "Times the kernel rejected a batch of DNS responses and they were sent individually.",
                 bound.workers.reduce(0) { $0 &+ $1.partedCount }
             ),
             (
-                "xdp_queries_total", "DNS questions that came past the kernel's IP and UDP, by AF_XDP (--dns-xdp).",
+                "xdp_queries_total", "DNS queries received through AF_XDP (--dns-xdp).",
                 xdp.reduce(0) { $0 &+ $1.taken }
             ),
             (
-                "xdp_lost_total", "Packets to the DNS lost on that way: no room for them, or malformed.",
+                "xdp_lost_total", "AF_XDP packets dropped because a ring was full or the packet was malformed.",
                 xdp.reduce(0) { $0 &+ $1.lost }
             ),
             (
-                "deferred_in_flight", "DNS questions that wait for other servers now.",
+                "deferred_in_flight", "DNS queries currently waiting for an upstream or stub zone server.",
                 UInt64(max(0, deferred.inFlight))
             ),
             (
                 "deferred_refused_total",
-                "DNS questions answered SERVFAIL since too many waited for other servers already.", deferred.refused
+                "DNS queries that got SERVFAIL because too many were waiting for other servers.", deferred.refused
             ),
             ("slow_queries_waiting", "DNS queries waiting for the slow-query thread.", UInt64(slow.waiting)),
             ("slow_queries_total", "DNS queries handed to the slow-query thread.", slow.submitted),
@@ -406,5 +406,7 @@ package struct LostSockets: Sendable, CustomStringConvertible {
     /// Whether nobody is left who answers at the address.
     package var isAll: Bool { threads == threadsInAll && !haveSubstitute }
 
-    package var description: String { "\(threads) of \(threadsInAll) threads at \(address) have no socket: \(reason)" }
+    package var description: String {
+        "\(threads) of \(threadsInAll) threads on \(address) lost their socket: \(reason)"
+    }
 }

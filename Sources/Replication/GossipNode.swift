@@ -51,7 +51,8 @@ package final class GossipNode: Sendable {
         let address = advertised
         if settings.keys.isEmpty {
             environment.logger.warning(
-                "gossip has no key: everybody who reaches it can join and read", metadata: ["address": "\(address)"])
+                "gossip is not encrypted; anyone who can reach this address can join the cluster",
+                metadata: ["address": "\(address)"])
         }
         do {
             let loop = try await eventLoop.submit {

@@ -108,21 +108,21 @@ extension GossipNodeError: CustomStringConvertible {
         switch self {
         case .cannotBind(let address, let reason): "gossip cannot listen on \(address): \(reason)"
         case .publicWithoutKey(let address):
-            "gossip without a key would be open to everybody on the public address \(address); "
-                + "give a key or a passphrase, listen on a private address, or allow it by --insecure"
-        case .labelTooLong(let count): "the gossip label has \(count) octets, expected at most 255"
+            "refusing unencrypted gossip on the public address \(address); set a gossip key or passphrase, "
+                + "listen on a private address, or pass --insecure"
+        case .labelTooLong(let count): "the gossip label is \(count) bytes long, expected at most 255"
         case .metaTooLong(let count):
-            "the metadata has \(count) octets, expected at most \(CoreSettings.maxMetaOctets)"
+            "the node metadata is \(count) bytes long, expected at most \(CoreSettings.maxMetaOctets)"
         case .stopped: "the gossip node has been shut down"
-        case .timedOut: "no answer in time"
+        case .timedOut: "timed out waiting for a response"
         case .unreachable(let address, let reason): "\(address) cannot be reached: \(reason)"
-        case .badAnswer: "the peer closed the stream or answered something else"
-        case .unknownMember(let name): "no member has the name \(name)"
-        case .busy: "too many streams at a time"
-        case .message(let error): "the message cannot be sent: \(error)"
+        case .badAnswer: "the peer closed the stream or sent an unexpected response"
+        case .unknownMember(let name): "no member is named \(name)"
+        case .busy: "too many concurrent gossip streams"
+        case .message(let error): "failed to send the message: \(error)"
         case .keys(.unknownKey): "the key is not installed"
-        case .keys(.isPrimary): "the key is in use; use another one before it is removed"
-        case .keys(.full(let limit)): "there is room for \(limit) keys"
+        case .keys(.isPrimary): "cannot remove the primary key; switch to another key first"
+        case .keys(.full(let limit)): "at most \(limit) keys can be installed"
         }
     }
 }

@@ -30,18 +30,18 @@ extension AnswerNotes {
                 .instance, sentence(candidate, firstPriority: first, contents, context), entry: candidate.member.entry)
         }
         if used.count > Self.instancesMax {
-            reasons.append(.init(.instance, "\(used.count - Self.instancesMax) more registrations answer like these."))
+            reasons.append(.init(.instance, "\(used.count - Self.instancesMax) more instances are included."))
         }
         reasons += others.prefix(Self.instancesMax).map { candidate in
             let member = candidate.member
             let why = absence(of: candidate, twin: answered[member.identity], contents, context)
-            return AnswerReason(.leftOut, "\(label(member.entry)) is left out: \(why).", entry: member.entry)
+            return AnswerReason(.leftOut, "\(label(member.entry)) is omitted: \(why).", entry: member.entry)
         }
         if others.count > Self.instancesMax {
-            reasons.append(.init(.leftOut, "\(others.count - Self.instancesMax) more registrations are left out."))
+            reasons.append(.init(.leftOut, "\(others.count - Self.instancesMax) more instances are omitted."))
         }
         if contents.hasUniformTTL {
-            reasons.append(.init(.ttl, "Of several records each has the shortest TTL among them."))
+            reasons.append(.init(.ttl, "All records in the set use the shortest TTL among them."))
         }
         return reasons
     }
@@ -55,19 +55,19 @@ extension AnswerNotes {
         _ candidate: Candidate, firstPriority: Int?, _ contents: Contents, _ context: Context
     ) -> String {
         let member = candidate.member
-        var text = "\(label(member.entry)) answers \(way(to: candidate, contents))"
+        var text = "\(label(member.entry)) matches \(way(to: candidate, contents))"
         if case .served(let priority, let weights) = candidate.use {
             text += ", with priority \(priority)"
-            if member.registration.priority == 0 { text += " (the server's default)" }
+            if member.registration.priority == 0 { text += " (the server default)" }
             if let firstPriority, priority > firstPriority {
-                text += ", so that clients ask for it when those of priority \(firstPriority) fail"
+                text += " (a fallback for priority \(firstPriority))"
             }
             if let weights {
                 let stored = member.registration.weight
                 text += " and weight \(weights.served(stored))"
                 text +=
                     weights.isScaled
-                    ? ": its \(SRVWeights.unscaled(stored)) of \(weights.sum), which all of this priority have"
+                    ? " (scaled from \(SRVWeights.unscaled(stored)) of \(weights.sum) at this priority)"
                     : stored == 0 ? " (the default, not scaled)" : " (as registered, not scaled)"
             }
         }
@@ -84,11 +84,11 @@ extension AnswerNotes {
         let labels = TreeName.labels(of: member.name)
         let domain = domains.octetsBeforeDomain(member.name).map { TreeName.labelCount(Array(member.name[$0...])) }
         guard member.entry.instance != nil, let domain, (2...3).contains(labels.count - domain) else {
-            return "as its name \(text(member.name)) is below"
+            return "through the subdomain \(text(member.name))"
         }
         let tag = labels.count - domain == 3 ? String(decoding: TreeLabel.original(labels[2]), as: UTF8.self) : nil
         switch (labels.count - domain - depth, tag) {
-        case (0, _): return "as all that the domain has"
+        case (0, _): return "as an instance in the domain"
         case (1, nil): return "as an instance of the service"
         case (1, let tag?): return "by its tag \(tag)"
         case (_, let tag): return "as an instance of the service with the tag \(tag ?? "")"
@@ -102,7 +102,7 @@ extension AnswerNotes {
         guard found.count >= asked.count else { return nil }
         let meanings = zip(asked, found).filter { WildcardPattern.isWildcard($0.0) }.map { wildcard, label in
             let meaning = String(decoding: TreeLabel.original(label), as: UTF8.self)
-            return "\(String(decoding: wildcard, as: UTF8.self)) for \(meaning)"
+            return "\(String(decoding: wildcard, as: UTF8.self)) = \(meaning)"
         }
         return meanings.isEmpty ? nil : meanings.reversed().joined(separator: " and ")
     }
@@ -113,13 +113,13 @@ extension AnswerNotes {
         let slot = member.entry.deadlineSlot
         let left = context.deadlines.answerMilliseconds(slot, now: context.now)
         let seconds = left == .max ? left : (left + 999) / 1000
-        if own > 0, own <= seconds { return "its TTL of \(own) s is its own" }
-        if slot == LeaseDeadlines.none { return "its TTL of \(context.configuration.ttl) s is the server's (--ttl)" }
-        if left == .max { return "its lease does not run out" }
+        if own > 0, own <= seconds { return "its TTL of \(own) s is set on the instance" }
+        if slot == LeaseDeadlines.none { return "its TTL of \(context.configuration.ttl) s is the default (--ttl)" }
+        if left == .max { return "its lease does not expire" }
         if context.deadlines.isPreserved(slot) {
-            return "its lease is over, but kept while too many end at once, so that its TTL is \(seconds) s"
+            return "its lease has expired but --preservation retains it, with a TTL of \(seconds) s"
         }
-        return "its TTL of \(seconds) s is what its lease has left"
+        return "its TTL of \(seconds) s is the time left on its lease"
     }
 
     /// Why a registration at the name has no record in the answer.
@@ -129,25 +129,25 @@ extension AnswerNotes {
         if case .leftOut(let why) = candidate.use { return why }
         let member = candidate.member
         let registration = member.registration
-        if let twin, twin !== member.entry { return "\(label(twin)) has the same value, which is answered once" }
+        if let twin, twin !== member.entry { return "\(label(twin)) already provides an identical record" }
         if let isForUDP = contents.isForUDP, let type = member.entry.instance?.endpointType, !type.isEmpty,
             isForUDP != (type == "udp")
         {
-            return "its endpoint is of the type \(type)"
+            return "its endpoint type is \(type)"
         }
         switch (context.type, registration.host) {
         case (_, .none):
             var host = registration
             host.text = ""
-            return host.silence ?? "it has a text and no host"
-        case (.aaaa, .ipv4): return "its address is an IPv4 address, which A records have"
-        case (.a, .ipv6): return "its address is an IPv6 address, which AAAA records have"
-        case (.a, .name(let host)), (.aaaa, .name(let host)): return "its host \(host) has no such address here"
-        case (.txt, _): return "it has no text"
-        case (.mx, _): return "it takes no mail"
-        case (.cname, _): return "only the one value of a name is an alias"
-        case (.srv, _): return "no host name leads to it"
-        default: return "registrations have no \(context.type) records"
+            return host.silence ?? "it has text but no host"
+        case (.aaaa, .ipv4): return "it has an IPv4 address; query type A instead"
+        case (.a, .ipv6): return "it has an IPv6 address; query type AAAA instead"
+        case (.a, .name(let host)), (.aaaa, .name(let host)): return "its host \(host) has no address of this type"
+        case (.txt, _): return "it has no text for a TXT record"
+        case (.mx, _): return "it is not registered as a mail server"
+        case (.cname, _): return "a CNAME is returned only for a name with a single value that is a host name"
+        case (.srv, _): return "it has no host name to use as the SRV target"
+        default: return "instances have no \(context.type) records"
         }
     }
 }

@@ -99,7 +99,7 @@ final class AnswerNotes: Sendable {
         if let total {
             note(
                 .part,
-                "\(text(top)) has \(total) registrations; answers show \(members.count) of them, others next time.")
+                "\(text(top)) has \(total) instances; each response has a rotating sample of \(members.count).")
         }
         state.withLock { state in for member in members { _ = place(of: member, top, &state) } }
     }
@@ -110,10 +110,10 @@ final class AnswerNotes: Sendable {
         let name = text(node.name)
         let why =
             switch hidden {
-            case .tags: "\(name) belongs to a Kubernetes namespace or an instance, which wins over a tag of that name"
+            case .tags: "\(name) belongs to a Kubernetes namespace or instance, which overrides a tag of that name"
             case .everything: "\(name) is reserved for the service with exactly that name"
             case .nothing, .tagsAndNamespaces:
-                "\(name) belongs to a service, which wins over a tag or Kubernetes namespace of that name"
+                "\(name) belongs to a service, which overrides a tag or Kubernetes namespace of that name"
             }
         leaveOut(members + kept, but: kept) { _ in why }
         guard kept.isEmpty else { return }
@@ -149,7 +149,7 @@ final class AnswerNotes: Sendable {
     func group(_ members: [Member], _ kept: [Member]) {
         let group = kept.lazy.map(\.registration.group).first { !$0.isEmpty } ?? ""
         leaveOut(members, but: kept) { member in
-            "its group \"\(member.registration.group)\" is not \"\(group)\", that of the shortest name"
+            "its group \"\(member.registration.group)\" differs from \"\(group)\", the group of the shortest name"
         }
     }
 
@@ -176,23 +176,23 @@ final class AnswerNotes: Sendable {
         let apex = text(authority.apex)
         if authority.apex == Localhost.name {
             settle(.local)
-            return note(.domain, "\(name) means this machine, whatever is registered.")
+            return note(.domain, "\(name) always resolves to the loopback address.")
         }
         let own = name == apex ? "\(name) is" : "\(name) is in"
         if authority.isConsul {
-            note(.domain, "\(own) the domain \(apex), where names are Consul's.")
+            note(.domain, "\(own) the domain \(apex), which serves Consul-style names.")
         } else if authority.isDomain {
-            note(.domain, "\(own) the domain \(apex), where registrations have their names.")
+            note(.domain, "\(own) the domain \(apex), which is served from the registry.")
         } else {
-            note(.domain, "\(own) the zone \(apex), which a file has.")
+            note(.domain, "\(own) the zone \(apex), which is served from a zone file.")
         }
-        if !authority.isKnown { note(.domain, "The file of the zone \(apex) cannot be read.") }
+        if !authority.isKnown { note(.domain, "The zone file for \(apex) failed to load.") }
     }
 
     /// The question is for the name of this machine's own address.
     func noteLocalAddress() {
         settle(.local)
-        note(.domain, "\(text(question)) is the address by which every machine calls itself.")
+        note(.domain, "\(text(question)) is the reverse name of a loopback address.")
     }
 
     /// Records of a zone's file.
@@ -201,15 +201,15 @@ final class AnswerNotes: Sendable {
         let place = text(file.node.name)
         let zone = text(file.zone.authority.apex)
         if type == .ns, file.isDelegation {
-            note(.record, "The file of the zone \(zone) hands \(place) and all below it to other name servers.")
+            note(.record, "The zone file for \(zone) delegates \(place) to other name servers.")
         } else if type == .dname {
-            note(.record, "The file of the zone \(zone) has a DNAME at \(place): names below it are others' names.")
+            note(.record, "The zone file for \(zone) has a DNAME at \(place), which redirects all names below it.")
         } else if file.node.isWildcard, file.node.name != TreeName.folded(owner) {
             note(
-                .record, "The file of the zone \(zone) has \(type) records for \(text(owner)) at the wildcard \(place)."
+                .record, "The zone file for \(zone) has \(type) records for \(text(owner)) from the wildcard \(place)."
             )
         } else {
-            note(.record, "The file of the zone \(zone) has \(type) records at \(place).")
+            note(.record, "The zone file for \(zone) has \(type) records at \(place).")
         }
     }
 
@@ -217,33 +217,34 @@ final class AnswerNotes: Sendable {
         let isShown = domains.mayShow(target, domains.tenant(ofQuestion: question))
         note(
             .alias,
-            "\(text(name)) leads to \(text(target))"
-                + (isShown ? "." : ", which is another namespace's: whoever wants its records asks for them."))
+            "\(text(name)) is an alias for \(text(target))"
+                + (isShown ? "." : ", which belongs to another namespace and must be queried separately."))
     }
 
     func note(_ name: [UInt8], standsFor target: [UInt8]) {
-        note(.name, "\(text(name)) stands for \(text(target)) (--local).")
+        note(.name, "\(text(name)) maps to \(text(target)) (--local).")
     }
 
     private func noteMade(_ name: [UInt8], of own: [UInt8]) {
         let original = TreeName.labels(of: own).map { label in
             String(decoding: TreeLabel.original(label), as: UTF8.self)
         }.joined(separator: ".")
-        note(.name, "\(text(name)) is the name by which the DNS has \(original).")
+        note(.name, "\(text(name)) is the DNS-safe name for \(original).")
     }
 
     func note(_ name: VirtualName) {
         switch name {
-        case .branch(let under): note(.name, "\(text(question)) has names of services of \(text(under)) below it.")
+        case .branch(let under): note(.name, "\(text(question)) is a parent of the SRV names in \(text(under)).")
         case .service(let label, let isUDP, let under):
             state.withLock { $0.isForUDP = isUDP }
             note(
                 .name,
-                "\(text(question)) means the instances at \(text(TreeName.join([label], under: under))) "
-                    + "whose endpoints are of the type \(isUDP ? "udp" : "tcp, http or https").")
+                "\(text(question)) selects the instances at \(text(TreeName.join([label], under: under))) "
+                    + "whose endpoint type is \(isUDP ? "udp" : "tcp, http or https").")
         case .instance(let label, let service, let isUDP, let under):
             state.withLock { $0.isForUDP = isUDP }
-            note(.name, "\(text(question)) means the instance \(text(TreeName.join([label, service], under: under))).")
+            note(
+                .name, "\(text(question)) selects the instance \(text(TreeName.join([label, service], under: under))).")
         case .browsing(let domain): note(.name, "\(text(question)) lists the services of \(text(domain)) (DNS-SD).")
         }
     }
@@ -252,9 +253,9 @@ final class AnswerNotes: Sendable {
         switch name {
         case .service(let label, let tag):
             let tag = tag.map { " with the tag \(String(decoding: $0, as: UTF8.self))" } ?? ""
-            note(.name, "By Consul's rules it means the service \(String(decoding: label, as: UTF8.self))\(tag).")
-        case .node(let name): note(.name, "By Consul's rules it means the node \(name).")
-        case .address(let host): note(.name, "By Consul's rules it means the address \(host.text).")
+            note(.name, "This Consul name selects the service \(String(decoding: label, as: UTF8.self))\(tag).")
+        case .node(let name): note(.name, "This Consul name selects the node \(name).")
+        case .address(let host): note(.name, "This Consul name selects the address \(host.text).")
         }
     }
 

@@ -103,22 +103,22 @@ final class Explainer: Sendable {
         if let zone = stubs?.zone(for: notes.question, asking: notes) {
             notes.note(
                 .forward,
-                "\(name) is in the stub zone \(zone.name.textWithoutFinalDot), which is asked for at "
+                "\(name) is in the stub zone \(zone.name.textWithoutFinalDot), which is forwarded to "
                     + "\(Self.text(zone.servers)).")
             notes.settle(.forward)
             return await deferred.ask(request, of: query, at: zone)
         }
-        notes.note(.domain, "\(name) is in no domain or zone of this server.")
+        notes.note(.domain, "\(name) is outside this server's domains and zones.")
         let allowed = deferred.allowed
         notes.note(
             .access,
             allowed.isEmpty
-                ? "Nobody may have names of others asked for here (--allow-recursion)."
-                : "Names of others are asked for clients of \(Self.text(allowed)) alone (--allow-recursion).")
+                ? "No client may resolve external names through this server (--allow-recursion)."
+                : "Only clients in \(Self.text(allowed)) may resolve external names (--allow-recursion).")
         guard allowed.contains(where: { $0.contains(client) }) else {
             let octets = client.octets
             if !allowed.isEmpty, let own = ClientNetwork(octets: octets, prefixLength: 8 * octets.count) {
-                notes.note(.access, "You ask from \(own), which is not among them.")
+                notes.note(.access, "Your address, \(own), is not allowed.")
             }
             return deferred.failure(.refused, .prohibited, query)
         }
@@ -135,25 +135,25 @@ final class Explainer: Sendable {
             notes.note(
                 .forward,
                 isShort
-                    ? "\(name) has too few labels to be asked for elsewhere (--ndots)."
-                    : "\(name) is a name that no other server may be asked for.")
+                    ? "\(name) has too few labels to be forwarded (--ndots)."
+                    : "\(name) is a special-use name that is never forwarded.")
         case .kept(let server, let seconds, let isExpired):
             notes.settle(.cache)
             let origin = server.map { " from \(Self.text([$0]))" } ?? ""
-            let state = isExpired ? ", and nobody has a newer one" : ""
-            notes.note(.forward, "The cache has had this answer\(origin) for \(seconds) s\(state).")
+            let state = isExpired ? "; it has expired, but no upstream provided a newer one" : ""
+            notes.note(.forward, "This response\(origin) was cached \(seconds) s ago\(state).")
         case nil:
             notes.settle(.forward)
             if case .kept(let server?, _, _) = after {
-                notes.note(.forward, "\(Self.text([server])) was asked for it.")
+                notes.note(.forward, "The query was forwarded to \(Self.text([server])).")
             } else {
-                notes.note(.forward, "It was asked for at \(Self.text(forwarder.upstreams.servers)).")
+                notes.note(.forward, "The query was forwarded to \(Self.text(forwarder.upstreams.servers)).")
             }
         }
     }
 
     private static func text(_ servers: [SocketAddress]) -> String {
-        if servers.isEmpty { return "no server, since none is known" }
+        if servers.isEmpty { return "no server, because no upstream is configured" }
         return servers.map { HostPort.text($0.ipAddress ?? "?", $0.port ?? 0) }.joined(separator: ", ")
     }
 
@@ -178,8 +178,9 @@ final class Explainer: Sendable {
     ) -> [AnswerReason] {
         let name = notes.text(notes.question)
         guard notes.isOwn else {
-            let why = message.rcode == .refused ? "is not answered to everybody" : "is in another namespace's domain"
-            return [AnswerReason(.domain, "\(name) \(why): only that namespace is told more.")]
+            let why =
+                message.rcode == .refused ? "is restricted to certain clients" : "is in another namespace's domain"
+            return [AnswerReason(.domain, "\(name) \(why); details are shown only to the namespace that owns it.")]
         }
         let context = AnswerNotes.Context(
             type: question.type, configuration: view.configuration, deadlines: registry.deadlines,
@@ -187,14 +188,14 @@ final class Explainer: Sendable {
         var reasons = notes.reasons(context)
         if let owner = view.domains.owner(of: notes.question), !view.domains.isOpen(owner) {
             let clients = Self.text(view.domains.tenants[owner].clients)
-            reasons.append(AnswerReason(.access, "Clients of \(clients) alone may ask for it; others are refused."))
+            reasons.append(AnswerReason(.access, "Only clients in \(clients) may query this name."))
         }
         if message.flags.contains(.truncated) {
-            reasons.append(AnswerReason(.part, "The answer is marked as cut (TC): it does not show all that there is."))
+            reasons.append(AnswerReason(.part, "The response is truncated (TC) and does not contain all records."))
         }
         let bound = registry.deadlines.answerSecondsMax
         if bound != .max {
-            let text = "Nothing may be cached for more than \(bound) s while the store cannot be followed."
+            let text = "TTLs are capped at \(bound) s while the store is unreachable."
             reasons.append(AnswerReason(.ttl, text))
         }
         reasons += absences(namespace, notes)
@@ -206,14 +207,14 @@ final class Explainer: Sendable {
     private func absences(_ namespace: Namespace, _ notes: AnswerNotes) -> [AnswerReason] {
         guard let absent = AbsentRegistrations(of: notes.question, view, registry, namespace) else { return [] }
         let silent = absent.silent().map { entry, why in
-            AnswerReason(.leftOut, "\(notes.label(entry)) is left out: \(why).", entry: entry)
+            AnswerReason(.leftOut, "\(notes.label(entry)) is omitted: \(why).", entry: entry)
         }
         return silent
             + absent.gone().compactMap { change in
                 guard let entry = change.previous else { return nil }
                 // Nobody tells when a lease has ended, nor when an earlier process has removed something.
-                let time = change.unixMilliseconds.map { ": " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""
-                let how = change.kind == .expiry ? "has gone, as nobody renewed its lease" : "was deregistered"
+                let time = change.unixMilliseconds.map { " at " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""
+                let how = change.kind == .expiry ? "expired because its lease was not renewed" : "was deregistered"
                 return AnswerReason(.leftOut, "\(notes.label(entry)) \(how)\(time).", entry: entry)
             }
     }
@@ -223,23 +224,23 @@ final class Explainer: Sendable {
         let type = question.type
         switch message.rcode {
         case .noError where message.authorities.contains { $0.type == .ns }:
-            return "Other name servers know of \(name): the authority section names them."
-        case .noError: return "\(name) exists and has no \(type) records."
-        case .nxDomain: return "There is no such name as \(name)."
+            return "\(name) is delegated to the name servers in the authority section."
+        case .noError: return "\(name) exists but has no \(type) records."
+        case .nxDomain: return "\(name) does not exist."
         case .refused where !view.configuration.forwards:
-            return "This server has nothing of \(name), and asks no others (--forward off)."
-        case .refused: return "This server has nothing of \(name) and asks nobody for it."
+            return "This server is not authoritative for \(name), and forwarding is disabled (--forward off)."
+        case .refused: return "This server is not authoritative for \(name) and did not forward the query."
         default: break
         }
         let code = message.edns?.options.first { $0.code == .extendedError && $0.data.count >= 2 }.map {
             ExtendedErrorCode(rawValue: UInt16($0.data[0]) << 8 | UInt16($0.data[1]))
         }
         switch code {
-        case .notReady?: return "The registry's content is not here yet, or may be out of date."
-        case .invalidData?: return "The zone's file cannot be read, and so nobody knows whether it has \(name)."
-        case .noReachableAuthority?, .networkError?: return "No other server could be reached."
-        case .cachedError?: return "Other servers have failed to answer this a moment ago."
-        default: return "\(name) could not be answered."
+        case .notReady?: return "The registry has not finished loading or may be out of date."
+        case .invalidData?: return "\(name) cannot be resolved because its zone file failed to load."
+        case .noReachableAuthority?, .networkError?: return "No upstream server could be reached."
+        case .cachedError?: return "A recent upstream failure for this query is cached."
+        default: return "\(name) could not be resolved."
         }
     }
 }

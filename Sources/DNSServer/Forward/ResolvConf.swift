@@ -82,7 +82,7 @@ package struct ResolvConf: Sendable {
         let parts = option.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
         guard let name = parts.first, name == "timeout" || name == "attempts" else { return }
         guard parts.count == 2, let value = UInt(parts[1]).map(Int.init(clamping:)) else {
-            return ignore(line: line, "'\(option)' has no number")
+            return ignore(line: line, "option '\(option)' needs a number")
         }
         if name == "timeout" {
             timeout = .seconds(min(max(value, 1), Self.timeoutMax))
@@ -117,7 +117,7 @@ package struct ResolvConf: Sendable {
             let rest = word[word.index(after: close)...]
             if !rest.isEmpty {
                 guard rest.hasPrefix(":"), let number = UInt16(rest.dropFirst()), number > 0 else {
-                    return .failure(Reason(text: "bad port in '\(word)'"))
+                    return .failure(Reason(text: "invalid port in '\(word)'"))
                 }
                 port = Int(number)
             }
@@ -132,7 +132,7 @@ package struct ResolvConf: Sendable {
         }
         // The host is numeric, as was checked: this resolves the scope and asks no name server.
         guard let scoped = try? SocketAddress.makeAddressResolvingHost(String(host), port: port) else {
-            return .failure(Reason(text: "no interface '\(parts[1])' for '\(word)'"))
+            return .failure(Reason(text: "unknown interface '\(parts[1])' in '\(word)'"))
         }
         return .success(scoped)
     }

@@ -131,7 +131,7 @@ final class UDPWorker: @unchecked Sendable {
                 failuresInRow += 1
                 // While a socket fails, the questions that the kernel gives it wait for nothing.
                 if error.isOfDescriptor || !isProven || failuresInRow >= Self.failuresMax { return error }
-                tell("a DNS socket failed and is asked again", error)
+                tell("DNS socket error; retrying", error)
                 usleep(Self.pauseBeforeRetry)
             }
         }
@@ -142,7 +142,7 @@ final class UDPWorker: @unchecked Sendable {
     /// `answer`. Nobody holds the old one any more, but for answers that are still to leave by it: it is closed.
     private func answerFromAnother(after error: SystemCallError) -> SystemCallError? {
         loss.withLock { $0 = error }
-        tell("a DNS socket is lost, another one is bound", error)
+        tell("DNS socket failed; binding a new one", error)
         showLife()
         usleep(Self.pauseBeforeBinding)
         do throws(SystemCallError) {

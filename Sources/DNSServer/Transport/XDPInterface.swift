@@ -53,7 +53,7 @@ final class XDPInterface: Sendable {
     /// For operators.
     var mode: String {
         let (isNative, isZeroCopy) = state.withLock { (($0.program?.is_native ?? 0) != 0, $0.isZeroCopy) }
-        return "\(isNative ? "native" : "generic") mode, \(isZeroCopy ? "without" : "with") copies"
+        return "\(isNative ? "native" : "generic") mode, \(isZeroCopy ? "zero-copy" : "copying")"
     }
 
     /// Questions that came this way, and packets lost on it.

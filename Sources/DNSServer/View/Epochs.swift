@@ -63,7 +63,7 @@ final class Epochs: @unchecked Sendable {
 
     /// Starts a new epoch and returns the smallest one a reader may still be in: blocks stamped below it are free.
     func advance() -> UInt64 {
-        assert(!isAdvancing.exchange(true, ordering: .relaxed), "two writers")
+        assert(!isAdvancing.exchange(true, ordering: .relaxed), "concurrent writers advanced the epoch")
         defer { assert(isAdvancing.exchange(false, ordering: .relaxed)) }
         let next = global.add(1, ordering: .sequentiallyConsistent).newValue
         var least = next

@@ -382,16 +382,16 @@ extension ViewTree {
     /// What does not hold of the tree's rules; empty when all is well. Looks at every node.
     func faults() -> [String] {
         let places = Set(free)
-        var faults: [String] = places.count == free.count ? [] : ["a place is free twice"]
+        var faults: [String] = places.count == free.count ? [] : ["a slot is on the free list twice"]
         var live = 0
         for (place, node) in nodes.enumerated() {
             let index = Index(place)
             guard node.published != nil else {
-                if !places.contains(index) { faults.append("place \(place) is neither free nor live") }
+                if !places.contains(index) { faults.append("slot \(place) is neither free nor live") }
                 continue
             }
             live += 1
-            if places.contains(index) { faults.append("place \(place) is free and live") }
+            if places.contains(index) { faults.append("slot \(place) is both free and live") }
             if let fault = fault(at: index) { faults.append(fault) }
             var members = node.leaf.count
             var counts = MemberCounts()
@@ -405,38 +405,38 @@ extension ViewTree {
             }
             if counts != self.counts(below: index) { faults.append("node \(place) has wrong member counts") }
             if members != self.members(of: index) {
-                faults.append("place \(place) has \(members) members, not \(self.members(of: index))")
+                faults.append("slot \(place) has \(members) members, not \(self.members(of: index))")
             }
         }
         if nodes.count(where: { $0.branch != Self.none }) + freeBranches.count != branches.count {
-            faults.append("a branch is nobody's, or of two")
+            faults.append("a branch has no owner or two owners")
         }
-        if live != nameCount { faults.append("\(live) live places, not \(nameCount)") }
+        if live != nameCount { faults.append("\(live) live slots, not \(nameCount)") }
         return faults
     }
 
     /// What is wrong with a name and its links to those around it, if anything.
     private func fault(at index: Index) -> String? {
         let node = nodes[Int(index)]
-        guard let published = node.published else { return "place \(index) is free, but in use" }
+        guard let published = node.published else { return "slot \(index) is free but in use" }
         guard published.number == index, table.find(published.name) == published else {
-            return "the table has another node for place \(index)"
+            return "the table has a different node for slot \(index)"
         }
         if cursor(of: index) != Self.none && !isAt(cursor(of: index), orBelow: index) {
-            return "the next sample of place \(index) begins elsewhere"
+            return "the sample cursor of slot \(index) is outside its subtree"
         }
         if !given(index).allSatisfy({ $0.number == index && table.find($0.name) == $0 }) {
-            return "a name that was given to place \(index) leads elsewhere"
+            return "an alternative name of slot \(index) points to another node"
         }
         let parent = parent(of: index)
         guard parent != Self.none else { return nil }
         if published.isShort, !hasName(published.end, above: index) {
-            return "the name of place \(index) ends with one that is not above it"
+            return "the name suffix of slot \(index) is not an ancestor"
         }
-        if members(of: index) == 0 { return "place \(index) holds nothing" }
+        if members(of: index) == 0 { return "slot \(index) is empty" }
         let before = node.previous == Self.none ? firstChild(of: parent) : nodes[Int(node.previous)].next
         let isLinked = before == index && (node.next == Self.none || nodes[Int(node.next)].previous == index)
-        return isLinked ? nil : "place \(index) is not linked to its siblings"
+        return isLinked ? nil : "slot \(index) is not linked to its siblings"
     }
 
     /// Whether all is well with a name and those above it: asked after every change in debug builds.

@@ -8,7 +8,9 @@ package struct CandidateFile: Sendable {
     /// A file that is there and is none of addresses.
     package struct Malformed: Error, CustomStringConvertible {
         package let path: String
-        package var description: String { "\(path) is no JSON array of ADDRESS:PORT; it is written anew" }
+        package var description: String {
+            "\(path) is not a JSON array of ADDRESS:PORT strings and will be overwritten"
+        }
     }
 
     private let path: String

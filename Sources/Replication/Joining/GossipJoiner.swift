@@ -113,10 +113,10 @@ package actor GossipJoiner {
         do {
             let merged = try await node.join(wanted)
             logger.info(
-                merged.isEmpty ? "nobody to join has answered yet" : "joined",
+                merged.isEmpty ? "no seed node has responded yet" : "joined the cluster",
                 metadata: ["dialled": "\(wanted.count)", "answered": "\(merged.count)"])
         } catch {
-            logger.debug("not joined", metadata: ["reason": "\(error)"])
+            logger.debug("failed to join the cluster", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -137,7 +137,7 @@ package actor GossipJoiner {
         do {
             return try await question()
         } catch {
-            logger.warning("a seed has no address", metadata: ["seed": "\(seed)", "reason": "\(error)"])
+            logger.warning("failed to resolve seed node", metadata: ["seed": "\(seed)", "reason": "\(error)"])
             return []
         }
     }
@@ -153,7 +153,7 @@ package actor GossipJoiner {
             nextScan = now + MemberDirectory.scan
             return try directory.members(unixMilliseconds: wallClock())
         } catch {
-            logger.warning("the directory of members cannot be used", metadata: ["reason": "\(error)"])
+            logger.warning("failed to use the --join-dir directory", metadata: ["reason": "\(error)"])
             return []
         }
     }
@@ -162,7 +162,7 @@ package actor GossipJoiner {
         do {
             return try settings.candidates?.read() ?? []
         } catch {
-            logger.warning("the peers of the last run are not known", metadata: ["reason": "\(error)"])
+            logger.warning("failed to read the saved peer list", metadata: ["reason": "\(error)"])
             return []
         }
     }
@@ -177,7 +177,7 @@ package actor GossipJoiner {
             try file.write(candidates)
             saved = candidates
         } catch {
-            logger.warning("the known peers cannot be kept", metadata: ["reason": "\(error)"])
+            logger.warning("failed to save the peer list", metadata: ["reason": "\(error)"])
         }
     }
 
@@ -185,7 +185,7 @@ package actor GossipJoiner {
         do {
             try settings.directory?.remove()
         } catch {
-            logger.warning("this node's file stays in the directory", metadata: ["reason": "\(error)"])
+            logger.warning("failed to remove this node's file from --join-dir", metadata: ["reason": "\(error)"])
         }
     }
 }

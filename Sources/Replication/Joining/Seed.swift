@@ -11,7 +11,9 @@ package enum Seed: Hashable, Sendable {
     /// What is no `HOST`, `HOST:PORT`, `[IPV6]:PORT` or address.
     package struct Malformed: Error, Hashable, CustomStringConvertible {
         package let text: String
-        package var description: String { "'\(text)' is no seed, expected HOST:PORT, an address or [IPV6]:PORT" }
+        package var description: String {
+            "'\(text)' is not a valid seed; expected HOST:PORT, an IP address or [IPV6]:PORT"
+        }
     }
 
     package init(_ text: String) throws(Malformed) {

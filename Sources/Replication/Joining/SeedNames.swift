@@ -8,7 +8,7 @@ struct SeedNames: Sendable {
     struct NoAnswer: Error, CustomStringConvertible {
         let name: String
         let reason: String
-        var description: String { "no DNS server answered for \(name): \(reason)" }
+        var description: String { "DNS lookup of \(name) failed: \(reason)" }
     }
 
     /// How often each server is asked while none answers.
@@ -35,14 +35,14 @@ struct SeedNames: Sendable {
 
     private func ask(_ text: String, _ type: RRType) async throws -> [ResourceRecord] {
         let question = Question(name: try DomainName(text), type: type)
-        var reason = "none is configured"
+        var reason = "no name servers are configured"
         for _ in 0..<Self.rounds {
             for server in servers {
                 do {
                     let answer = try await exchange(question, with: NameServer(server))
                     switch answer.rcode {
                     case .noError, .nxDomain: return answer.answers.filter { $0.type == type }
-                    default: reason = "\(server) says \(answer.rcode)"
+                    default: reason = "\(server) returned \(answer.rcode)"
                     }
                 } catch {
                     reason = "\(server): \(error)"

@@ -17,7 +17,7 @@ struct BootstrapState: Sendable {
         case .complete:
             synced.append(peer)
             problem = nil
-        case .busy: problem = "\(peer) serves others"
+        case .busy: problem = "\(peer) is busy with other syncs"
         case .failed(let reason):
             failures += 1
             problem = "\(peer): \(reason)"
@@ -32,9 +32,9 @@ extension Replicator {
         case .ready: nil
         case .joining:
             settings.minPeers > 0
-                ? "gossip: \(peers.count) of \(settings.minPeers) other nodes are there (--min-peers)"
-                : "gossip: joining, no other member is there yet"
-        case .syncing: "gossip: taking over what the others have" + (bootstrap.problem.map { " (\($0))" } ?? "")
+                ? "gossip: \(peers.count) of \(settings.minPeers) required peers have joined (--min-peers)"
+                : "gossip: joining, no other member found yet"
+        case .syncing: "gossip: syncing state from peers" + (bootstrap.problem.map { " (\($0))" } ?? "")
         }
     }
 

@@ -46,7 +46,7 @@ package enum Exposure {
         do {
             return try interfaces()
         } catch {
-            throw .cannotBind(bind, reason: "this machine's interfaces cannot be listed: \(error)")
+            throw .cannotBind(bind, reason: "failed to list network interfaces: \(error)")
         }
     }
 

@@ -22,14 +22,14 @@ extension KeyMaterialError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .emptyPassphrase: "the passphrase is empty"
-        case .derivationFailed(let words): "no key could be derived from the passphrase: \(words)"
-        case .notBase64(let place): "gossip key \(place) is not base64"
+        case .derivationFailed(let words): "failed to derive a key from the passphrase: \(words)"
+        case .notBase64(let place): "gossip key \(place) is not valid base64"
         case .badLength(let place, let octets):
-            "gossip key \(place) has \(octets) octets, expected 16, 24 or 32 in base64"
-        case .noKeys: "there are no gossip keys"
-        case .tooMany(let limit): "there are more than \(limit) gossip keys"
+            "gossip key \(place) is \(octets) bytes long, expected 16, 24 or 32 bytes in base64"
+        case .noKeys: "no gossip keys found"
+        case .tooMany(let limit): "found more than \(limit) gossip keys"
         case .unreadable(let path, let reason): "\(path) cannot be read: \(reason)"
-        case .badJSON: "the key file begins with '[' and is no JSON array of base64 texts"
+        case .badJSON: "the key file starts with '[' but is not a JSON array of base64 strings"
         }
     }
 }

@@ -30,7 +30,9 @@ package struct PassphraseKey: Hashable, Sendable {
         // Its first and only block (RFC 5869 §2.3), since a key is as long as a hash.
         let block = HashFunction.sha256.authenticationCode(
             of: Array("gossip".utf8) + epoch.octets + [1], key: extracted)
-        guard let key = GossipKey(octets: block.octets) else { preconditionFailure("a hash has 32 octets") }
+        guard let key = GossipKey(octets: block.octets) else {
+            preconditionFailure("a SHA-256 hash must be 32 bytes long")
+        }
         return key
     }
 }

@@ -40,7 +40,7 @@ extension ReplicationService {
         do throws(SyncFailure) {
             digest = try await sync.greet(address).digest
         } catch {
-            logger.info("a member did not say what it has", metadata: ["member": "\(name)", "reason": "\(error)"])
+            logger.info("failed to fetch a member's digest", metadata: ["member": "\(name)", "reason": "\(error)"])
             return PeerComparison(name: name, verdict: .silent, summary: nil)
         }
         let theirs = ReplicaDigest(summary: digest.summary, origins: digest.origins ?? [])

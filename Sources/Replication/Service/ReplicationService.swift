@@ -183,12 +183,12 @@ package final class ReplicationService: GossipApplication {
         if rejoin.mayReviveEntries {
             logger.warning(
                 """
-                this node has not synced for longer than deletes are remembered: it keeps every entry that no peer is \
+                this node has not synced for longer than deletes are retained; it keeps every entry that no peer is \
                 known to have deleted, so check for deleted entries that have come back
                 """, metadata: metadata)
         } else {
             logger.notice(
-                "this node has not synced for a long time: comparing its entries with peers", metadata: metadata)
+                "this node has not synced for a long time; comparing its entries with peers", metadata: metadata)
         }
     }
 
@@ -203,7 +203,7 @@ package final class ReplicationService: GossipApplication {
         }
         guard let fence else { return }
         logger.error(
-            "this node's clock is too far from the others': writes are refused until it is set right",
+            "clock skew is too large; refusing writes until this node's clock is corrected",
             metadata: ["offset_ms": "\(fence.offsetMilliseconds)"])
     }
 
@@ -225,7 +225,7 @@ package final class ReplicationService: GossipApplication {
 
     private func pull(_ request: PullRequest, _ node: GossipNode) async -> PullOutcome {
         guard let address = state.withLock({ $0.addresses[request.peer] }) else {
-            return .failed(reason: "it is gone")
+            return .failed(reason: "the peer is no longer a member")
         }
         let isRejoining = state.withLock { $0.replicator.isRejoining }
         do throws(SyncFailure) {
@@ -234,8 +234,8 @@ package final class ReplicationService: GossipApplication {
             switch report.state {
             case .complete: return .complete
             case .void, .open:
-                return .failed(reason: "a tombstone expired meanwhile, or entries could not be discarded")
-            case .refused(let count): return .failed(reason: "\(count) of its operations find no room here")
+                return .failed(reason: "a tombstone expired during the sync, or entries could not be discarded")
+            case .refused(let count): return .failed(reason: "\(count) of the peer's changes exceed this node's limits")
             }
         } catch {
             switch error {
@@ -255,11 +255,11 @@ package final class ReplicationService: GossipApplication {
             logger.info("compared all entries with a peer after a long time without a sync", metadata: metadata)
         } else if request.isRepair {
             logger.error(
-                "a peer knew of the same operations and showed other entries: its content was taken over",
+                "entries diverged from a peer; repaired with a full sync",
                 metadata: metadata)
         } else {
             logger.info(
-                "a peer's whole content was taken over, since it has forgotten old removals", metadata: metadata)
+                "ran a full sync because the peer no longer has old tombstones", metadata: metadata)
         }
     }
 

@@ -176,7 +176,7 @@ package final class SyncStreams: Sendable {
 
     func note(_ failure: SyncFailure, peer: GossipAddress) {
         count { $0.count(failure) }
-        environment.logger.debug("a sync stream failed", metadata: ["address": "\(peer)", "reason": "\(failure)"])
+        environment.logger.debug("sync stream failed", metadata: ["address": "\(peer)", "reason": "\(failure)"])
     }
 
     func greeting(isSealed: Bool) -> SyncGreeting {

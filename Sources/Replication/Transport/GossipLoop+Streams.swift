@@ -67,7 +67,7 @@ extension GossipLoop {
         case _ where error.isOfKeys: foreignKey(error, of: stream.peer, isAnswer: false)
         default: counters.malformedStreams += 1
         }
-        stream.answerAndFinish(.error(Array("the message cannot be read".utf8)))
+        stream.answerAndFinish(.error(Array("cannot decode the message".utf8)))
     }
 
     // MARK: The application's
@@ -87,7 +87,8 @@ extension GossipLoop {
                                 eventLoop: eventLoop))
                     }
                 } catch {
-                    logger.debug("a peer's stream failed", metadata: ["address": "\(peer)", "reason": "\(error)"])
+                    logger.debug(
+                        "incoming gossip stream failed", metadata: ["address": "\(peer)", "reason": "\(error)"])
                 }
             }
         } catch {
@@ -129,7 +130,7 @@ extension GossipLoop {
             case .unreadable(let error):
                 self.counters.malformedStreams += 1
                 self.logger.debug(
-                    "a peer's answer cannot be read", metadata: ["address": "\(address)", "reason": "\(error)"])
+                    "failed to decode a peer's response", metadata: ["address": "\(address)", "reason": "\(error)"])
                 done(self, nil)
             case .ended: done(self, nil)
             }

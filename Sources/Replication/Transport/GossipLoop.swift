@@ -106,7 +106,7 @@ final class GossipLoop {
             exchange(.pushPull(state), with: address, until: deadline) { loop, answer in
                 if case .error(let reason) = answer {
                     loop.logger.debug(
-                        "a peer refused our view",
+                        "peer rejected this node's member list",
                         metadata: ["address": "\(address)", "reason": "\(String(decoding: reason, as: UTF8.self))"])
                 }
                 guard case .pushPull(let state) = answer else {
@@ -143,11 +143,11 @@ final class GossipLoop {
             application.nameIsClaimed(by: other)
         case .conflict(let member, let other):
             logger.warning(
-                "another address claims a member's name",
+                "node name conflict: two addresses claim the same name",
                 metadata: ["member": "\(member.name)", "address": "\(member.address)", "other_address": "\(other)"])
         case .mergeRefused(let clash):
             logger.warning(
-                "a peer's view was refused: a member speaks versions that others do not understand",
+                "rejected a peer's member list: incompatible protocol versions",
                 metadata: ["member": "\(clash.name)", "versions": "\(clash.versions.octets)"])
         case .joined, .updated, .left, .failed, .suspected, .refuted, .incarnationRefused, .answersByStreamOnly: break
         }

@@ -32,12 +32,12 @@ extension GossipLoop {
         guard keyWarnings.isDue(node, now: clock()) else { return }
         let why =
             switch error {
-            case .plainRefused: "it has no gossip key, and this node has one"
-            case .sealedWithoutKeys: "it has a gossip key, and this node has none"
-            default: "it has another gossip key than this node"
+            case .plainRefused: "the peer has no gossip key, but this node has one"
+            case .sealedWithoutKeys: "the peer has a gossip key, but this node has none"
+            default: "the peer has a different gossip key"
             }
         logger.warning(
-            "\(isAnswer ? "a node refuses this one" : "a node was refused"): \(why); give all nodes the same key",
+            "gossip rejected \(isAnswer ? "by" : "from") a peer: \(why); use the same gossip key on all nodes",
             metadata: ["address": "\(peer)"])
     }
 }

@@ -43,7 +43,7 @@ struct SocketPair {
                 }
             }
         }
-        throw .cannotBind(wanted, reason: "no number is free for both packets and streams")
+        throw .cannotBind(wanted, reason: "no port is free for both UDP and TCP")
     }
 
     /// Descriptors of sockets that somebody else has opened; nil where there is none.
@@ -86,8 +86,8 @@ struct SocketPair {
         guard let error = error as? IOError else { return "\(error)" }
         return switch POSIXErrorCode(rawValue: error.errnoCode) {
         case .EADDRINUSE: "address already in use"
-        case .EADDRNOTAVAIL: "no interface of this host has the address"
-        case .EACCES: "not permitted; ports below 1024 need a privilege"
+        case .EADDRNOTAVAIL: "no interface on this host has that address"
+        case .EACCES: "permission denied"
         default: "\(error)"
         }
     }
