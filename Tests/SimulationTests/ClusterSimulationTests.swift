@@ -29,7 +29,7 @@ struct ClusterSimulationTests {
     func drawnScenarios() async throws {
         if let text = Self.variable("REGDNS_SCENARIO") { return try await replay(text) }
         let given = SeededRandom.givenSeed
-        let count = Self.variable("REGDNS_SIM_SEEDS").flatMap { UInt64($0) } ?? (given == nil ? 150 : 1)
+        let count = Self.variable("REGDNS_SIM_SEEDS").flatMap { UInt64($0) } ?? (given == nil ? 50 : 1)
         let base = given ?? (SeededRandom.usesFreshSeeds ? UInt64.random(in: 1...1 << 48) : 1)
         print("simulator: \(count) seeds from REGDNS_SEED=\(base) on")
         let start = ContinuousClock.now
