@@ -13,6 +13,16 @@ package struct ClaimRequirements: Sendable {
         self.audiences = audiences
     }
 
+    /// Claims that meet the requirements.
+    var claims: [(String, JSONValue)] {
+        var claims: [(String, JSONValue)] = []
+        if let issuer { claims.append(("iss", .string(issuer))) }
+        if let first = audiences.first {
+            claims.append(("aud", audiences.count == 1 ? .string(first) : .array(audiences.map(JSONValue.string))))
+        }
+        return claims
+    }
+
     func check(_ claims: TokenObject) throws(TokenFault) {
         if let issuer { try Self.require("iss", claims["iss"].map { [$0] } ?? [], toInclude: [issuer]) }
         if !audiences.isEmpty {

@@ -43,8 +43,11 @@ package struct TokenKey: Sendable {
     }
 
     /// How many octets a shared key has.
-    package var sharedOctets: Int? {
-        if case .shared(let secret) = material { return secret.count }
+    package var sharedOctets: Int? { sharedSecret?.count }
+
+    /// Nil for a public key.
+    var sharedSecret: SecretOctets? {
+        if case .shared(let secret) = material { return secret }
         return nil
     }
 

@@ -32,7 +32,7 @@ struct RegdnsCommand: AsyncParsableCommand {
                 name: "Monitoring",
                 subcommands: [StatusCommand.self, ReadyCommand.self, TopCommand.self, MembersCommand.self]),
             CommandGroup(name: "Data", subcommands: [ExportCommand.self, ImportCommand.self]),
-            CommandGroup(name: "Security", subcommands: [KeygenCommand.self, KeysCommand.self]),
+            CommandGroup(name: "Security", subcommands: [KeygenCommand.self, TokenCommand.self, KeysCommand.self]),
         ])
 }
 

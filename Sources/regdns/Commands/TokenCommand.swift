@@ -1,0 +1,155 @@
+import ArgumentParser
+import Basics
+import Cryptography
+import RegistryStore
+import Tokens
+
+/// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.
+struct TokenCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "token", abstract: "Issue a client token (JWT) for a namespace.",
+        discussion: CommandHelp.discussion(
+            """
+            The token is for servers that run with --auth jwt. The --jwt-* settings come from the same flags, \
+            environment variables and configuration file as for 'regdns serve'. The command does not contact a server.
+
+            If the server verifies tokens with a public key (--jwt-key-file), pass the matching private key with \
+            --signing-key.
+            """,
+            examples: "regdns token --namespace team --expires 24h --jwt-secret-file jwt.secret",
+            "regdns token --namespace team --config regdns.yaml --out team.token",
+            "regdns token --namespace team --expires 30d --signing-key jwt.key"))
+
+    @Option(help: ArgumentHelp("Namespace that the token gives access to.", valueName: "NAME"))
+    var namespace: String
+
+    @Option(help: ArgumentHelp("Lifetime, such as 15m, 24h or 30d, or 'never'.", valueName: "DURATION"))
+    var expires = "24h"
+
+    @Option(
+        help: ArgumentHelp("Write the token to this file with mode 0600 instead of printing it.", valueName: "FILE"),
+        completion: .file())
+    var out: String?
+
+    @Option(
+        help: ArgumentHelp("The server's configuration file (environment: REGDNS_CONFIG).", valueName: "FILE"),
+        completion: .file(extensions: ["yaml", "yml"]))
+    var config: String?
+
+    @Option(help: ArgumentHelp("Sign with this shared secret (HS256).", valueName: "FILE"), completion: .file())
+    var jwtSecretFile: String?
+
+    @Option(
+        help: ArgumentHelp("Sign with this private key (PEM; RSA, P-256, P-384 or Ed25519).", valueName: "FILE"),
+        completion: .file())
+    var signingKey: String?
+
+    @Option(
+        help: ArgumentHelp("The server's public keys, to check that they match --signing-key.", valueName: "FILE"),
+        completion: .file())
+    var jwtKeyFile: String?
+
+    @Option(help: ArgumentHelp("Value of the aud claim. Can be repeated.", valueName: "AUDIENCE"))
+    var jwtAudience: [String] = []
+
+    @Option(help: ArgumentHelp("Value of the iss claim.", valueName: "ISSUER"))
+    var jwtIssuer: String?
+
+    private static let maxKeyFileBytes = 1 << 20
+
+    func run() throws {
+        let values = try settings(environment: ProcessFacts.environment)
+        let token = try issue(values, now: RegistryClock.system.unixMilliseconds() / 1_000)
+        let auth = AccessSettings.auth
+        if config != nil || values.entry(auth.spec.name)?.origin != .byDefault, !values.list(auth).contains("jwt") {
+            StandardStreams.complain(
+                "regdns: warning: a server with these settings does not verify tokens, because auth is not jwt")
+        }
+        try SecretOutput.write(token, to: out)
+    }
+
+    /// Resolves the settings with the same precedence as `serve`.
+    func settings(environment: [String: String]) throws(UserError) -> SettingValues {
+        let flags = [
+            AccessSettings.jwtSecretFile.spec.name: jwtSecretFile.map { [$0] } ?? [],
+            AccessSettings.jwtKeyFile.spec.name: jwtKeyFile.map { [$0] } ?? [],
+            AccessSettings.jwtIssuer.spec.name: jwtIssuer.map { [$0] } ?? [],
+            AccessSettings.jwtAudience.spec.name: jwtAudience,
+        ]
+        let path = config ?? environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
+        let file = try path.map { path throws(UserError) in try SettingsFile(path: path) }
+        return try SettingValues(flags: flags.filter { !$0.value.isEmpty }, environment: environment, file: file)
+    }
+
+    /// - Parameter now: seconds since 1970.
+    func issue(_ values: SettingValues, now: Int64) throws(UserError) -> String {
+        try checkNamespace()
+        let expiry = try lifetimeSeconds().map { now + $0 }
+        let hasKeys = [AccessSettings.jwtSecretFile, AccessSettings.jwtKeyFile].contains { values.value($0) != nil }
+        let serverKeys = hasKeys ? try TokenFiles(values).read() : nil
+        let requirements = ClaimRequirements(
+            issuer: values.value(AccessSettings.jwtIssuer), audiences: values.list(AccessSettings.jwtAudience))
+        let signer = try makeSigner(serverKeys)
+        let token: String
+        do throws(CryptographyError) {
+            token = try signer.token(namespace: namespace, expiry: expiry, meeting: requirements)
+        } catch {
+            throw UserError(what: "token", why: "signing failed (\(error))", remedy: "check the signing key")
+        }
+        do throws(TokenFault) {
+            _ = try serverKeys?.claims(of: token, at: Double(now), requiring: requirements)
+        } catch {
+            var remedy = "shorten --jwt-audience or --jwt-issuer"
+            if token.utf8.count <= TokenKeys.octetsMax {
+                remedy = "set --jwt-key-file to the public key that matches --signing-key"
+            }
+            throw UserError(what: "token", why: "the server would reject it: \(error)", remedy: remedy)
+        }
+        return token
+    }
+
+    private func makeSigner(_ serverKeys: TokenKeys?) throws(UserError) -> TokenSigner {
+        if let signingKey { return try Self.signer(privateKeyFile: signingKey) }
+        if let shared = serverKeys?.keys.compactMap({ TokenSigner($0) }).first { return shared }
+        throw UserError(
+            what: "token", why: serverKeys == nil ? "no signing key is configured" : "a public key cannot sign tokens",
+            remedy: serverKeys == nil
+                ? "pass the server's --config or --jwt-secret-file, or a private key with --signing-key"
+                : "pass the matching private key with --signing-key")
+    }
+
+    private static func signer(privateKeyFile path: String) throws(UserError) -> TokenSigner {
+        let what = "--signing-key \(path)"
+        let pem: [UInt8]
+        do throws(TextFile.ReadError) {
+            pem = try TextFile.utf8(path, maxBytes: maxKeyFileBytes)
+        } catch {
+            throw UserError(what: what, why: error.why, remedy: "specify a private key file in PEM format")
+        }
+        do throws(TokenKeyError) {
+            return try TokenSigner(privateKeyPEM: pem)
+        } catch {
+            throw UserError(what: what, why: error.why, remedy: "expected \(error.expected)")
+        }
+    }
+
+    private func checkNamespace() throws(UserError) {
+        guard (try? Namespace(namespace).checkName()) == nil else { return }
+        throw UserError(
+            what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace",
+            remedy: "use 1 to \(RegistryLimits().maxNamespaceBytes) bytes without control characters")
+    }
+
+    /// Nil if the token never expires.
+    private func lifetimeSeconds() throws(UserError) -> Int64? {
+        if expires == "never" { return nil }
+        let days = expires.hasSuffix("d") ? UInt16(expires.dropLast()) : nil
+        let seconds = days.map { Int64($0) * 86_400 } ?? DurationText.parse(expires)?.components.seconds
+        guard let seconds, seconds >= 1 else {
+            throw UserError(
+                what: "--expires", why: "\(PlainText.quoted(expires)) is not a valid lifetime",
+                remedy: "use a duration of at least 1s, such as 15m, 24h or 30d, or 'never'")
+        }
+        return seconds
+    }
+}
