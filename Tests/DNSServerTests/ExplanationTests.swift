@@ -33,7 +33,7 @@ struct ExplanationTests {
         try server.register("redis", "r", host: .ipv4(1), status: "DOWN")
         try server.register("exporter", "e", host: .ipv4(2), tags: ["redis"])
         let texts = try await explain(server, "redis.skydns.local").reasons.map(\.text)
-        #expect(texts.contains { $0.hasPrefix("exporter/e is left out: redis.skydns.local belongs to a service") })
+        #expect(texts.contains { $0.hasPrefix("exporter/e is omitted: redis.skydns.local belongs to a service") })
         #expect(texts.contains { $0.contains("stays reserved") })
     }
 
@@ -73,11 +73,11 @@ struct ExplanationTests {
         try server.register("web", "a", host: .ipv4(0x0a00_0001), leaseSeconds: 10)
         try server.register("web", "b", host: .ipv4(0x0a00_0002), leaseSeconds: 1000)
         let before = try await explain(server, "web.skydns.local")
-        #expect(before.reasons.contains { $0.text.contains("web/a answers") && $0.text.contains("10 s") })
+        #expect(before.reasons.contains { $0.text.contains("web/a matches") && $0.text.contains("10 s") })
         server.advance(seconds: 20)
         let after = try await explain(server, "web.skydns.local")
         #expect(after.message.answers.count == 1)
-        #expect(after.reasons.contains { $0.subject == .leftOut && $0.text.hasSuffix("nobody renewed its lease.") })
+        #expect(after.reasons.contains { $0.subject == .leftOut && $0.text.hasSuffix("its lease was not renewed.") })
         // One that is back is not gone.
         try server.register("web", "a", host: .ipv4(0x0a00_0001))
         #expect(try await !explain(server, "web.skydns.local").reasons.contains { $0.text.contains("renewed") })
@@ -92,8 +92,8 @@ struct ExplanationTests {
         let told = try await explain(server, "many.skydns.local")
         #expect(told.message.flags.contains(.truncated) && told.message.answers.count > 1000)
         #expect(told.reasons.count < 120)
-        #expect(told.reasons.contains { $0.subject == .part && $0.text.contains("6000 registrations") })
-        #expect(told.reasons.contains { $0.text.contains("more registrations answer") })
+        #expect(told.reasons.contains { $0.subject == .part && $0.text.contains("6000 instances") })
+        #expect(told.reasons.contains { $0.text.contains("more instances are included") })
     }
 
     @Test("Names of others are asked for only for those whose own questions would be")
@@ -102,9 +102,9 @@ struct ExplanationTests {
         let networks = [ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8)].compactMap { $0 }
         // No forwarder answers here: SERVFAIL shows that one would be asked.
         for (client, allowed, rcode, why) in [
-            ([10, 1, 2, 3] as [UInt8], networks, RCODE.servFail, "clients of 10.0.0.0/8 alone"),
-            ([192, 0, 2, 1], networks, .refused, "You ask from 192.0.2.1/32"),
-            ([], networks, .refused, "clients of 10.0.0.0/8 alone"), ([10, 1, 2, 3], [], .refused, "Nobody may"),
+            ([10, 1, 2, 3] as [UInt8], networks, RCODE.servFail, "Only clients in 10.0.0.0/8"),
+            ([192, 0, 2, 1], networks, .refused, "Your address, 192.0.2.1/32,"),
+            ([], networks, .refused, "Only clients in 10.0.0.0/8"), ([10, 1, 2, 3], [], .refused, "No client may"),
         ] {
             let told = try await explain(server, "www.elsewhere.test", from: client, allowed: allowed)
             #expect(told.message.rcode == rcode, "\(client)")
@@ -120,6 +120,6 @@ struct ExplanationTests {
         server.view.setHasContent(false)
         let told = try await explain(server, "web.skydns.local")
         #expect(told.message.rcode == .servFail && told.source == .none)
-        #expect(told.reasons.contains { $0.text.contains("content is not here yet") })
+        #expect(told.reasons.contains { $0.text.contains("has not finished loading") })
     }
 }

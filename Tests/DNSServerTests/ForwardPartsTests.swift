@@ -187,12 +187,12 @@ import Testing
         ("nameserver", "nameserver without an address"), ("nameserver ns.example", "'ns.example' is not an IP address"),
         ("nameserver 300.0.0.1", "'300.0.0.1' is not an IP address"),
         ("nameservers 1.1.1.1", "unknown keyword 'nameservers'"),
-        ("nameserver [192.0.2.1]:0", "bad port in '[192.0.2.1]:0'"),
-        ("nameserver [192.0.2.1]:65536", "bad port in '[192.0.2.1]:65536'"),
-        ("nameserver [192.0.2.1]53", "bad port in '[192.0.2.1]53'"),
+        ("nameserver [192.0.2.1]:0", "invalid port in '[192.0.2.1]:0'"),
+        ("nameserver [192.0.2.1]:65536", "invalid port in '[192.0.2.1]:65536'"),
+        ("nameserver [192.0.2.1]53", "invalid port in '[192.0.2.1]53'"),
         ("nameserver 192.0.2.1%eth0", "'192.0.2.1%eth0' has a scope but is not an IPv6 address"),
-        ("nameserver fe80::1%nosuchif0", "no interface 'nosuchif0' for 'fe80::1%nosuchif0'"),
-        ("nameserver fe80::1%", "no interface '' for 'fe80::1%'"),
+        ("nameserver fe80::1%nosuchif0", "unknown interface 'nosuchif0' in 'fe80::1%nosuchif0'"),
+        ("nameserver fe80::1%", "unknown interface '' in 'fe80::1%'"),
     ])
     func badLineIsToldAndLeftOut(_ line: String, _ reason: String) {
         let conf = ResolvConf.parse("\n\(line)\nnameserver 192.0.2.9\n")

@@ -113,7 +113,7 @@ import Testing
 
     @Test(arguments: ["options timeout:x", "options attempts", "options timeout:-1"])
     func optionWithoutANumberIsTold(_ line: String) {
-        let reason = "'\(line.dropFirst(8))' has no number"
+        let reason = "option '\(line.dropFirst(8))' needs a number"
         #expect(ResolvConf.parse(line).ignored == [ResolvConf.IgnoredLine(line: 1, reason: reason)])
     }
 

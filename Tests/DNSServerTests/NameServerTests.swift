@@ -50,8 +50,8 @@ import Testing
 
     @Test(
         arguments: [
-            ([], "does not answer over TCP"), ([0, 0, 1], "sent a message that cannot be read"),
-            (nil, "answered another question"),
+            ([], "did not respond over TCP"), ([0, 0, 1], "sent a malformed response"),
+            (nil, "sent a response that does not match the query"),
         ] as [([UInt8]?, String)])
     func failuresOverTCP(message: [UInt8]?, why: String) async throws {
         try await ScriptedUpstream.run { saw in

@@ -30,7 +30,7 @@ struct ClusterKeyTests {
         }
         let status = try await eventually("a degradation") { () -> String? in
             let status = try await first.status()
-            return status.contains("no key of this node opens") ? status : nil
+            return status.contains("cannot decrypt gossip") ? status : nil
         }
         #expect(status.contains(#/gossip_encryption +on/#), "\(status)")
         for node in [first, stranger, plain] { try await node.sees([(node.name, "alive")], within: .seconds(1)) }
@@ -48,12 +48,12 @@ struct ClusterKeyTests {
         let hasty = try await nodes[0].ask(.POST, "keys/use", body)
         #expect(hasty.status == 409)
         let reason = hasty.headers.first(name: "Error-Detail") ?? ""
-        #expect(reason.contains("has not installed the key"), "\(reason)")
+        #expect(reason.contains("has not yet reported that it installed the key"), "\(reason)")
         for node in nodes.dropFirst() { #expect(try await node.ask(.POST, "keys/install", body).status == 200) }
         try await nodes[0].insist("keys/use", body)
         #expect(try await nodes[0].ask(.POST, "keys/remove", body).status == 409)
         let tooEarly = try await nodes[0].ask(.POST, "keys/remove", #"{"key":"\#(Self.old)"}"#)
-        #expect(tooEarly.headers.first(name: "Error-Detail")?.contains("encrypts with the key") == true)
+        #expect(tooEarly.headers.first(name: "Error-Detail")?.contains("as its primary key") == true)
         for node in nodes.dropFirst() { try await node.insist("keys/use", body) }
         for node in nodes { try await node.insist("keys/remove", #"{"key":"\#(Self.old)"}"#) }
         for node in nodes {
@@ -160,7 +160,7 @@ struct ClusterKeyTests {
             let answer = try await node.json(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#)
             #expect(answer.member("kept")?.boolValue == false)
             let warning = answer.member("warning")?.stringValue ?? ""
-            #expect(warning.hasPrefix("a restart begins with the keys of \(place) again"), "\(warning)")
+            #expect(warning.hasPrefix("a restart will revert to the keys in \(place);"), "\(warning)")
             try await node.insist("keys/remove", #"{"key":"\#(Self.new)"}"#)
             #expect(try await node.json(.GET, "keys").member("warning") == nil)
         }
@@ -173,7 +173,7 @@ struct ClusterKeyTests {
             let refused = try await node.ask(.POST, "keys/install", body)
             #expect(refused.status == 400)
             let detail = refused.headers.first(name: "Error-Detail")
-            #expect(detail == "key: expected 16, 24 or 32 octets in base64")
+            #expect(detail == "key: expected 16, 24 or 32 bytes in base64")
         }
         #expect(try await node.ask(.POST, "keys/remove", #"{"key":"\#(Self.new)"}"#).status == 409)
         #expect(try await node.ask(.POST, "keys/rotate").status == 409)

@@ -137,7 +137,7 @@ struct ClusterTests {
         #expect(try await last.server.get("/readyz") == 200)
         // What is degraded is looked at every second.
         _ = try await eventually("the status says so") {
-            try await last.status().contains("alone until it joins again or is restarted") ? true : nil
+            try await last.status().contains("standalone until it rejoins or restarts") ? true : nil
         }
 
         let joined = try await last.json(.POST, "join", #"{"addresses":["\#(second.gossip)"]}"#)
@@ -186,7 +186,7 @@ struct ClusterTests {
             }
             #expect(Set(marks).count == others.count, "\(marks)")
             _ = try await eventually("\(node.name) tells of no clash") {
-                try await node.status().contains("marks etcd revisions") ? nil : true
+                try await node.status().contains("same etcd revision marker") ? nil : true
             }
         }
     }
@@ -201,7 +201,7 @@ struct ClusterTests {
             ])
             #expect(ended.status == 2, "\(ended.errors)")
             let last = ended.errors.split(separator: "\n").last ?? ""
-            let expected = "regdns: --node n2: another living node has this name, at \(nodes[1].gossip); "
+            let expected = "regdns: --node n2: the name is already used by the live node at \(nodes[1].gossip); "
             #expect(last.hasPrefix(expected), "\(ended.errors)")
             #expect(!ended.output.contains("regdns ready"))
         }
@@ -220,10 +220,10 @@ struct ClusterTests {
         _ = try await again.eventuallyFinds("web", "10.0.0.7")
         let status = try await eventually("it says that it is known elsewhere") { () -> String? in
             let status = try await again.status()
-            return status.contains("where nobody answers") ? status : nil
+            return status.contains("which is not responding") ? status : nil
         }
-        #expect(status.contains("others know n2 at \(nodes[1].gossip)"), "\(status)")
-        #expect(!status.contains("has this node's name"))
+        #expect(status.contains("peers still list n2 at \(nodes[1].gossip)"), "\(status)")
+        #expect(!status.contains("is also named"))
     }
 
     @Test("Two nodes that serve under one name say so as long as both are there; one of them leaves without a word")
@@ -232,12 +232,12 @@ struct ClusterTests {
         let twin = try await ClusterNode("n2", join: [first])
         let second = try await ClusterNode("n2")
         #expect(try await second.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
-        _ = try await second.server.process.error(containing: "another living node has this node's name")
+        _ = try await second.server.process.error(containing: "another live node has the same name")
         let status = try await eventually("a degradation") { () -> String? in
             let status = try await second.status()
-            return status.contains("has this node's name") ? status : nil
+            return status.contains("is also named") ? status : nil
         }
-        #expect(status.contains("\(twin.gossip) has this node's name, n2, too (--node)"), "\(status)")
+        #expect(status.contains("\(twin.gossip) is also named n2;"), "\(status)")
         _ = try await eventually("n2 has told all that it has to tell") { () -> Bool? in
             try await first.isReady("n2") ? true : nil
         }
@@ -246,7 +246,7 @@ struct ClusterTests {
         let back = try await second.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#)
         #expect(back.status == 409)
         let reason = back.headers.first(name: "Error-Detail") ?? ""
-        #expect(reason.contains("\(twin.gossip) has this node's name, n2, meanwhile"), "\(reason)")
+        #expect(reason.contains("\(twin.gossip) now uses this node's name, n2"), "\(reason)")
         #expect(try await second.server.get("/readyz") == 200)
         try await first.sees([("n1", "alive"), ("n2", "alive")])
         #expect(try await first.address(of: "n2") == twin.gossip)
@@ -267,7 +267,7 @@ struct ClusterTests {
         #expect(silent.status == 502)
         for (body, detail) in [
             (#"{"addresses":[]}"#, "addresses: 0 of them, expected 1 to 64 of HOST:PORT"),
-            (#"{"addresses":["a b"]}"#, #"addresses: "a b", expected HOST:PORT, where the host has an address"#),
+            (#"{"addresses":["a b"]}"#, #"addresses: "a b", expected HOST:PORT with a host that resolves"#),
             (#"{"addresses":"x"}"#, #"addresses: expected an array of strings, got "x""#),
             ("{", "body "),
         ] {
@@ -315,7 +315,7 @@ struct ClusterTests {
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:\(ports[0])", "--etcd", "off", "--forward", "off",
             "--gossip", "127.0.0.1:0", "--node", "n1", "--min-peers", "1",
         ])
-        _ = try await process.error(containing: "0 of 1 other nodes are there (--min-peers)")
+        _ = try await process.error(containing: "0 of 1 required peers have joined (--min-peers)")
         let http = ServerClient(server: try ServerURL("http://127.0.0.1:\(ports[0])"), token: nil)
         let readiness = try await eventually("an answer") { () -> HTTPReply? in try? await http.send(.GET, "/readyz") }
         #expect(readiness.status == 503)

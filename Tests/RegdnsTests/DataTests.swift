@@ -120,7 +120,7 @@ struct DataTests {
     func facts() async throws {
         let folder = try TemporaryFolder()
         let server = try await RunningServer(["--data-dir", folder.path, "--sync", "always"])
-        let line = try await server.process.error(containing: "registrations are kept in")
+        let line = try await server.process.error(containing: "registrations are stored in")
         #expect(line.contains("\(folder.path), sync always"), "\(line)")
         let http = ServerClient(server: try ServerURL(server.http), token: nil)
         let health = Self.body(try await http.send(.GET, "/healthz"))

@@ -38,7 +38,7 @@ struct DescriptorTests {
         let http = ServerClient(server: try ServerURL("http://" + (addresses["http"] ?? "")), token: nil)
 
         let idle = try await IdleConnections(60, to: address)
-        _ = try await process.errors.line(containing: "connections have to wait", within: process.patience)
+        _ = try await process.errors.line(containing: "running out of file descriptors", within: process.patience)
         // Without a free one Swift's runtime ends the process when it looks at its threads, every second or so.
         let open = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process.pid)/fd").count
         #expect(open < limit)
@@ -58,6 +58,6 @@ struct DescriptorTests {
         process.signal(SIGTERM)
         let ended = try await process.end()
         #expect(ended.status == 0)
-        #expect(ended.errors.ranges(of: "connections have to wait").count == 1)
+        #expect(ended.errors.ranges(of: "running out of file descriptors").count == 1)
     }
 }

@@ -194,7 +194,7 @@ struct DropInVariableTests {
         _ = try await eventually("the registration at the other node") { () -> Bool? in
             try await servers[1].run("lookup", "web.skydns.local").output == "10.0.0.7\n" ? true : nil
         }
-        let line = try await servers[0].process.error(containing: "fewer members than it should")
+        let line = try await servers[0].process.error(containing: "fewer members than --cluster-size")
         #expect(line.contains("cluster_size=3"), "\(line)")
         for server in servers { server.process.signal(SIGTERM) }
         for server in servers { #expect(try await server.process.end().status == 0) }

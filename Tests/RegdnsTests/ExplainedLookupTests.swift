@@ -20,7 +20,7 @@ struct ExplainedLookupTests {
         #expect(told.status == 0)
         for part in [
             "web.v1.skydns.local. SRV: NOERROR (registry)\n", "\nadditional:\n", "\nwhy:\n  web.v1.skydns.local is in",
-            "answers as an instance of the service with the tag v1, with priority 10 (the server's default) and weight",
+            "matches as an instance of the service with the tag v1, with priority 10 (the server default) and weight",
         ] {
             #expect(told.output.contains(part), "\(told.output)")
         }
@@ -29,7 +29,7 @@ struct ExplainedLookupTests {
         #expect(json.member("answers")?.arrayValue?.count == 1)
 
         let missing = try await lookup("none.skydns.local")
-        #expect(missing.status == 1 && missing.output.contains("There is no such name as none.skydns.local."))
+        #expect(missing.status == 1 && missing.output.contains("none.skydns.local does not exist."))
         #expect(missing.errors.contains("NXDOMAIN"))
         let wrong = try await lookup("web.skydns.local", "--dns", "127.0.0.1:53")
         #expect(wrong.status == 2 && wrong.errors.contains("--server"))
@@ -45,7 +45,7 @@ struct ExplainedLookupTests {
         let client = ServerClient(server: try ServerURL("http://" + address), token: nil)
         for path in ["/api/v1/lookup", "/ui/resolve"] {
             let page = String(decoding: try await client.send(.GET, path + "?name=elsewhere.test").body, as: UTF8.self)
-            #expect(page.contains("REFUSED") && page.contains("You ask from 127.0.0.1/32"), "\(page)")
+            #expect(page.contains("REFUSED") && page.contains("Your address, 127.0.0.1/32,"), "\(page)")
         }
     }
 }

@@ -22,7 +22,7 @@ struct FirstDayTests {
         #expect(staying.output == "two\n")
         #expect(staying.errors.contains("stays until it is deleted"), "\(staying.errors)")
 
-        let line = try await server.process.error(containing: "a registration has ended")
+        let line = try await server.process.error(containing: "instance expired")
         #expect(line.contains(" info ") && line.contains("service=web") && line.contains("id=one"), "\(line)")
         let left = try await server.run("get", "web", "--output", "table").output
         #expect(left.contains("two") && left.contains("stays") && !left.contains("one"), "\(left)")
@@ -32,7 +32,7 @@ struct FirstDayTests {
     func notReady() async throws {
         let server = try await RunningServer(["--lame-duck", "5m"])
         server.process.signal(SIGTERM)
-        _ = try await server.process.error(containing: "still answering")
+        _ = try await server.process.error(containing: "entering lame duck mode")
         let ended = try await server.run("status")
         #expect(ended.status == 1)
         let reason = "regdns: server \(server.http): is not ready: shutting down; "

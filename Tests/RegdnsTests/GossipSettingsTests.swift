@@ -150,9 +150,10 @@ struct GossipSettingsTests {
             (["gossip": ["127.0.0.1:1"], "join-dir": ["/etc/hostname"]], "--join-dir /etc/hostname: is no folder"),
             (
                 ["gossip": ["127.0.0.1:1"], "gossip-key": ["\(key),c2hvcnQ="]],
-                "--gossip-key: gossip key 2 has 5 octets, expected 16, 24 or 32 in base64; 'regdns keygen gossip'"
+                "--gossip-key: gossip key 2 is 5 bytes long, expected 16, 24 or 32 bytes in base64; "
+                    + "'regdns keygen gossip'"
             ),
-            (["gossip": ["127.0.0.1:1"], "gossip-key": ["%%"]], "--gossip-key: gossip key 1 is not base64"),
+            (["gossip": ["127.0.0.1:1"], "gossip-key": ["%%"]], "--gossip-key: gossip key 1 is not valid base64"),
             (
                 ["gossip": ["127.0.0.1:1"], "gossip-key-file": ["/nonexistent"]],
                 "--gossip-key-file /nonexistent: does not exist"

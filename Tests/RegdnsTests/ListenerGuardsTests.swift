@@ -78,7 +78,7 @@ struct ListenerGuardsTests {
             "--forward", "off", "--gossip", "127.0.0.1:0", "--gossip-profile", "fast", "--node", "n1", "--min-peers",
             "1",
         ])
-        _ = try await process.error(containing: "listening, and not ready yet")
+        _ = try await process.error(containing: "listening, but not ready yet")
         let reads =
             ["/api/v1/instances", "/eureka/apps", "/v1/catalog/services", "/v2/keys/", "/ui/"].map { http + $0 }
             + [etcd + "/v2/keys/"]

@@ -194,7 +194,7 @@ struct ListenerTLSTests {
         let second = try await secured.authority.issue("second", names: "DNS:localhost,IP:127.0.0.1")
         _ = try secured.folder.write("server.pem", try Secured.text(second.certificate))
         secured.server.process.signal(SIGHUP)
-        let line = try await secured.server.process.error(containing: "stay in use")
+        let line = try await secured.server.process.error(containing: "keeping the current certificates")
         #expect(line.contains("--tls-key \(secured.key): is not the key of the certificate"), "\(line)")
         #expect(try await secured.subject().contains("first"))
         let status = try await secured.curl("\(secured.server.http)/api/v1/status")
@@ -202,7 +202,7 @@ struct ListenerTLSTests {
 
         // Nobody tells the server of this.
         _ = try secured.folder.write("server.key", try Secured.text(second.key))
-        _ = try await secured.server.process.error(containing: "certificates for the listeners read")
+        _ = try await secured.server.process.error(containing: "reloaded TLS certificates for the listeners")
         #expect(try await secured.subject().contains("second"))
         let registration = #"{"service_name":"late","endpoint":{"type":"tcp","value":"10.0.0.7:80"}}"#
         _ = try await secured.curl(
@@ -220,7 +220,7 @@ struct ListenerTLSTests {
         let left = Double(end ?? 0) - Date().timeIntervalSince1970
         #expect((9.9 * 86_400...10.1 * 86_400).contains(left))
         let status = try await secured.curl("\(secured.server.http)/api/v1/status").output
-        #expect(status.contains("--tls-cert \(secured.certificate) ends at 20"), "\(status)")
+        #expect(status.contains("--tls-cert \(secured.certificate) expires at 20"), "\(status)")
         try await secured.end()
     }
 
@@ -259,7 +259,7 @@ struct ListenerTLSTests {
         arguments: [
             (["--tls-cert"], "its key is not given; add --tls-key"),
             (["--tls-key"], "the certificate that it is the key of is not given; add --tls-cert"),
-            (["--tls-client-ca"], "there is no TLS without a certificate of the server; add --tls-cert and --tls-key"),
+            (["--tls-client-ca"], "TLS requires a server certificate; add --tls-cert and --tls-key"),
             (["--tls-cert", "--tls-key"], "holds no certificate, or a broken one"),
         ])
     func settings(flags: [String], expected: String) async throws {

@@ -79,11 +79,11 @@ struct OperatorTextTests {
         "A listener that cannot be had is told with what helps",
         arguments: [
             ("bind: Permission denied", "CAP_NET_BIND_SERVICE"), ("permission denied", "CAP_NET_BIND_SERVICE"),
-            ("not permitted; ports below 1024 need a privilege", "CAP_NET_BIND_SERVICE"),
+            ("bind: Operation not permitted", "CAP_NET_BIND_SERVICE"),
             ("address already in use", "stop what uses it"), ("bind: Address already in use", "stop what uses it"),
             ("bind: Cannot assign requested address", "an address of this machine"),
             ("this machine has no such address", "an address of this machine"),
-            ("no interface of this host has the address", "an address of this machine"),
+            ("no interface on this host has that address", "an address of this machine"),
         ])
     func listeners(why: String, remedy: String) {
         let line = UserError.listener("--dns", "127.0.0.1:53", why).description

@@ -80,7 +80,7 @@ struct ReloadTests {
         try server.change(others.map { "\($0): \($1)\n" }.sorted().joined())
         for name in others.keys { _ = try await server.process.error(containing: #""setting":"\#(name)""#) }
         let log = server.process.errors
-        #expect(!log.contains("needs a restart") && !log.contains("stay as they are"), "\(log)")
+        #expect(!log.contains("requires a restart") && !log.contains("keeping the current settings"), "\(log)")
     }
 
     @Test("What has changed is what the next question and the next request get")
@@ -139,14 +139,14 @@ struct ReloadTests {
             try server.change(file)
             let line = try await eventually("it says: \(expected)") { () -> Substring? in
                 server.process.errors.split(separator: "\n").first {
-                    $0.contains(expected) && $0.hasSuffix("all settings stay as they are")
+                    $0.contains(expected) && $0.hasSuffix("keeping the current settings")
                 }
             }
             #expect(line.contains(" error "))
         }
         #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 50)
         let status = try await RegdnsProcess.run(["status", "--server", "http://" + (server.addresses["http"] ?? "")])
-        #expect(status.output.contains("those from before stay in force"))
+        #expect(status.output.contains("the previous settings remain in effect"))
     }
 
     @Test("What needs a restart is named, and the rest of the file changes")
@@ -155,8 +155,9 @@ struct ReloadTests {
         try server.change(
             "forward: off\ndomain: other.test\nttl: 60\nmin-ttl: 20\nnamespace-clients: team=10.0.0.0/8\n")
         let domain = try await server.process.error(containing: "setting=domain ")
-        #expect(domain.contains("warning") && domain.contains("needs a restart") && domain.contains("now=other.test"))
-        #expect(try await server.process.error(containing: "setting=namespace-clients ").contains("needs a restart"))
+        #expect(
+            domain.contains("warning") && domain.contains("requires a restart") && domain.contains("now=other.test"))
+        #expect(try await server.process.error(containing: "setting=namespace-clients ").contains("requires a restart"))
         #expect(try await server.process.error(containing: "setting=min-ttl ").contains("notice"))
         // The flag wins as it did at the start, and says nothing new.
         #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 70)

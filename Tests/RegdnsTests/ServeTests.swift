@@ -165,7 +165,7 @@ struct ServeTests {
         let server = try await RunningServer(["--lame-duck", "3s"])
         _ = try await server.run("add", "web", "10.0.0.12:80")
         server.process.signal(SIGTERM)
-        _ = try await server.process.error(containing: "still answering")
+        _ = try await server.process.error(containing: "entering lame duck mode")
         #expect(try await server.get("/readyz") == 503)
         #expect(try await server.get("/healthz") == 200)
         #expect(try await server.run("lookup", "web.skydns.local").output == "10.0.0.12\n")

@@ -62,7 +62,7 @@ struct ServiceManagerTests {
     func faults() async throws {
         let (manager, folder) = (try StandInManager(), try TemporaryFolder())
         let server = try manager.start(Self.listeners + Self.ports + ["--zones", folder.path])
-        #expect(try await manager.hears("STATUS=Ready, but zones: ").contains("there is no zone file"))
+        #expect(try await manager.hears("STATUS=Degraded: zones: ").contains("there is no zone file"))
         _ = try folder.write("one.test.zone", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         _ = try await eventually("it is ready without a fault again") { () -> Bool? in
             manager.heard.text.split(separator: "\n").last?.hasPrefix("STATUS=Ready: ") == true ? true : nil
@@ -109,10 +109,10 @@ struct ServiceManagerTests {
     func refusals() async throws {
         let free = { (name: String, kind: StandInManager.Kind) in try StandInManager.Socket(name, kind) }
         let cases: [([StandInManager.Socket], [String: String], String)] = [
-            ([try free("http", .datagram)], [:], "--http takes connections and no datagrams"),
-            ([try free("web", .stream)], [:], "nothing says what it is for"),
-            ([try free("gossip", .stream), try free("gossip", .stream)], [:], "--gossip has one address"),
-            ([try free("dns", .datagram)], ["LISTEN_FDS": "many"], "LISTEN_FDS: 'many' is not a number of sockets"),
+            ([try free("http", .datagram)], [:], "--http needs a stream socket"),
+            ([try free("web", .stream)], [:], "cannot determine which listener it is for"),
+            ([try free("gossip", .stream), try free("gossip", .stream)], [:], "--gossip needs one stream"),
+            ([try free("dns", .datagram)], ["LISTEN_FDS": "many"], "LISTEN_FDS: 'many' is not a valid socket count"),
             ([try free("dns", .datagram)], ["LISTEN_FDS": "60"], "LISTEN_FDNAMES: has 1 names for 60 sockets"),
             ([try free("dns", .datagram)], ["LISTEN_FDS": "2", "LISTEN_FDNAMES": "dns:http"], "socket 4 'http'"),
         ]

@@ -32,8 +32,8 @@ struct SolitudeTests {
         let first = try await ClusterNode("n1")
         #expect(try await !first.status().contains("--join"))
         let second = try await ClusterNode("n2", join: [first])
-        _ = try await first.server.process.error(containing: "name all nodes in --join")
-        #expect(try await first.status().contains("after a restart it denies the names that they know"))
+        _ = try await first.server.process.error(containing: "list all nodes in --join")
+        #expect(try await first.status().contains("after a restart, names registered on other nodes get NXDOMAIN"))
         #expect(try await first.server.get("/readyz") == 200)
         try await second.sees([("n1", "alive"), ("n2", "alive")])
         #expect(try await !second.status().contains("--join"))
@@ -45,9 +45,9 @@ struct SolitudeTests {
         let port = try await FreePorts.take(1)[0]
         _ = try folder.write("gossip-peers.json", #"["127.0.0.1:\#(port)"]"#)
         let node = try await ClusterNode("n1", ["--data-dir", folder.path, "--join-timeout", "1s"])
-        _ = try await node.server.process.error(containing: "those that it knew before do not answer")
+        _ = try await node.server.process.error(containing: "no previous peer responds")
         #expect(try await node.server.get("/readyz") == 200)
-        #expect(try await node.status().contains("name all nodes in --join"))
+        #expect(try await node.status().contains("list all nodes in --join"))
     }
 
     @Test("A node with a wrong key shows it, and so does the one that it calls")
@@ -55,10 +55,10 @@ struct SolitudeTests {
         let keys = ["HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s=", "Ql0+ByJbJTPwOSXfMjCtgEYqV1x0s1lY9Zgk2mSxyhM="]
         let first = try await ClusterNode("n1", ["--gossip-key", keys[0]])
         let second = try await ClusterNode("n2", join: [first], ["--gossip-key", keys[1], "--join-timeout", "1s"])
-        for (node, line) in [(first, "a node was refused"), (second, "a node refuses this one")] {
-            _ = try await node.server.process.error(containing: "\(line): it has another gossip key")
+        for (node, line) in [(first, "gossip rejected from a peer"), (second, "gossip rejected by a peer")] {
+            _ = try await node.server.process.error(containing: "\(line): the peer has a different gossip key")
             _ = try await eventually("\(node.name) shows it") { () -> Bool? in
-                try await node.status().contains("no key of this node opens") ? true : nil
+                try await node.status().contains("cannot decrypt gossip") ? true : nil
             }
         }
     }

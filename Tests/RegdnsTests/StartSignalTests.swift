@@ -34,7 +34,7 @@ struct StartSignalTests {
         let process = try await heldUp(folder)
         process.signal(SIGHUP)
         _ = try await process.line(beginning: "regdns ready ")
-        _ = try await process.error(containing: "SIGHUP: reading")
+        _ = try await process.error(containing: "SIGHUP: reloading")
         process.signal(SIGTERM)
         #expect(try await process.end().status == 0)
     }

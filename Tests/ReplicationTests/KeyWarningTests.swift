@@ -26,7 +26,7 @@ private final class Notes: LogHandler, Sendable {
         lines.withLock { $0.append("\(event.level): \(event.message) \(event.metadata ?? [:])") }
     }
 
-    var aboutKeys: [String] { lines.withLock { $0.filter { $0.contains("give all nodes the same key") } } }
+    var aboutKeys: [String] { lines.withLock { $0.filter { $0.contains("use the same gossip key on all nodes") } } }
 }
 
 @Suite("Warnings of nodes with another key")
@@ -44,9 +44,9 @@ struct KeyWarningTests {
     @Test(
         "Both sides say it once, however often they meet",
         arguments: [
-            (keys[0], keys[1], "it has another gossip key", "it has another gossip key"),
-            (keys[0], nil, "it has no gossip key", "it has a gossip key, and this node has none"),
-            (nil, keys[1], "it has a gossip key, and this node has none", "it has no gossip key"),
+            (keys[0], keys[1], "the peer has a different gossip key", "the peer has a different gossip key"),
+            (keys[0], nil, "the peer has no gossip key", "the peer has a gossip key, but this node has none"),
+            (nil, keys[1], "the peer has a gossip key, but this node has none", "the peer has no gossip key"),
         ] as [([UInt8]?, [UInt8]?, String, String)])
     func bothSides(inside: [UInt8]?, outside: [UInt8]?, refused: String, notJoined: String) async throws {
         let (insideNotes, outsideNotes) = (Notes(), Notes())
@@ -54,8 +54,9 @@ struct KeyWarningTests {
         let second = try await start("outside", outside, outsideNotes)
         for _ in 1...3 { #expect(try await second.node.join([first.node.address]).isEmpty) }
         let (called, caller) = (insideNotes.aboutKeys, outsideNotes.aboutKeys)
-        #expect(called.count == 1 && called.allSatisfy { $0.hasPrefix("warning: a node was refused: \(refused)") })
-        let start = "warning: a node refuses this one: \(notJoined)"
+        #expect(
+            called.count == 1 && called.allSatisfy { $0.hasPrefix("warning: gossip rejected from a peer: \(refused)") })
+        let start = "warning: gossip rejected by a peer: \(notJoined)"
         #expect(caller.count == 1 && caller.allSatisfy { $0.hasPrefix(start) }, "\(caller)")
         #expect(caller.allSatisfy { $0.contains("\(first.node.address)") }, "\(caller)")
         for node in [first, second] {

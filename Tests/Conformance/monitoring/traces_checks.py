@@ -99,7 +99,7 @@ def again(check, server, collector):
     collector.status = 503
     kit.http_call(server.http, "GET", "/api/v1/services", headers={"traceparent": PARENT + "01"})
     status = lambda: kit.http_call(server.http, "GET", "/readyz")[2].decode()  # noqa: E731
-    check("a collector that takes nothing is told of", until(lambda: "takes no traces" in status()), status())
+    check("a collector that takes nothing is told of", until(lambda: "is unavailable" in status()), status())
     collector.status = 200
     check("it gets everything later", until(lambda: collector.named("ListServices")))
     check("nothing was left out", value(server.http, "regdns_traces_left_out_total") == 0)

@@ -299,7 +299,7 @@ def main(regdns):
         replaced_interface()
         server.end(signal.SIGKILL)
         check("kill -9 leaves nothing at the interface", not program())
-        refused(regdns, "loopback alone", "s0", "asked from a network", dns="127.0.0.1:54")
+        refused(regdns, "loopback alone", "s0", "reachable from the network", dns="127.0.0.1:54")
         server = Server(regdns, "--dns-xdp", "s0", "--forward", "off")
         check("there is a program", program())
         check("it ends well", server.end() == 0, server.said())
