@@ -33,7 +33,7 @@ extension ConsulDoor {
         throw APIError(
             .badRequest, "Invalid check",
             detail:
-                "TTL checks need --store etcd or memory; let this server ask the service by HTTP, TCP or GRPC checks")
+                "TTL checks need --store etcd or memory; use an HTTP, TCP or GRPC check instead")
     }
 
     /// Validates a new check and returns it as it is to be stored.
@@ -41,7 +41,7 @@ extension ConsulDoor {
         try checkBeats(check)
         guard check.ttl == nil else { return check }
         guard let question = CheckQuestion(check) else {
-            throw APIError(.badRequest, "Invalid check", detail: "expected an address with a port to ask")
+            throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
         try question.check(isAt: record.effectiveAddress, isFromHere: request.isFromHere)
         var check = check
@@ -78,7 +78,7 @@ extension ConsulDoor {
                     .flatMap({ ServiceRecord($0) })
             else {
                 throw service.isEmpty
-                    ? APIError(.badRequest, "Invalid check", detail: "a check of the node itself needs a TTL")
+                    ? APIError(.badRequest, "Invalid check", detail: "node checks must be TTL checks")
                     : ConsulChanges.unknown(service: service)
             }
             check = try admit(check, of: record, request)
@@ -98,7 +98,7 @@ extension ConsulDoor {
     func updateCheck(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
         let body = try ServiceRecord.members(of: request.body)
         guard let status = try Check.status(try body.string("Status")) else {
-            throw APIError(.badRequest, "Invalid check status", detail: "Status: it is missing")
+            throw APIError(.badRequest, "Invalid check status", detail: "Status: missing")
         }
         return try await set(status, try body.string("Output") ?? "", ofCheck: request.name, request)
     }
@@ -111,7 +111,7 @@ extension ConsulDoor {
             guard check.ttl != nil else {
                 throw APIError(
                     .badRequest, "CheckID \"\(id)\" does not have associated TTL",
-                    detail: "only checks with a TTL are told their status")
+                    detail: "only the status of a TTL check can be set")
             }
             (check.status, check.output) = (status, Check.kept(output: output))
         }
@@ -157,7 +157,7 @@ extension ConsulDoor {
         let body = try ServiceRecord.members(of: request.body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
         guard let node = try body.string("Node"), !node.isEmpty else {
-            throw APIError(.badRequest, "Must provide node", detail: "Node: it is missing or empty")
+            throw APIError(.badRequest, "Must provide node", detail: "Node: missing or empty")
         }
         if let service = try body.string("ServiceID"), !service.isEmpty {
             if try await !changes.deregister(node: node, id: service, in: request.namespace) {

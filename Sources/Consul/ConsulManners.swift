@@ -23,7 +23,7 @@ struct ConsulManners: DoorManners {
         case .noRoute: APIError(.notFound, "Invalid URL path: not a recognized HTTP API endpoint", detail: "")
         case .noCredentials: APIError(.forbidden, "Permission denied", detail: "the request has no token")
         case .malformedCredentials, .refusedCredentials:
-            APIError(.forbidden, "Permission denied", detail: "the token belongs to nobody here")
+            APIError(.forbidden, "Permission denied", detail: "the token is not valid")
         default: base.error(for: fault)
         }
     }
@@ -49,7 +49,7 @@ extension APIError {
         }
         self.init(
             .badRequest, message,
-            detail: "this server has --store \(store), which holds services alone: let it ask them by HTTP, TCP or GRPC"
+            detail: "this server uses --store \(store), which stores only services with HTTP, TCP or GRPC"
                 + " checks; TTL checks, nodes, keys and sessions need --store etcd or memory")
     }
 }

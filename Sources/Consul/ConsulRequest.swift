@@ -50,7 +50,7 @@ struct ConsulRequest: Sendable {
 
     static func check(datacenter: String?, is own: String) throws(APIError) {
         guard let datacenter, !datacenter.isEmpty, datacenter.lowercased() != own.lowercased() else { return }
-        throw APIError(.internalServerError, "No path to datacenter", detail: "this server has \"\(own)\" alone")
+        throw APIError(.internalServerError, "No path to datacenter", detail: "the only datacenter is \"\(own)\"")
     }
 
     // MARK: Query
@@ -74,14 +74,14 @@ struct ConsulRequest: Sendable {
         switch text {
         case "", "1", "t", "T", "TRUE", "true", "True": return true
         case "0", "f", "F", "FALSE", "false", "False": return false
-        default: throw APIError(.badRequest, "Invalid value for ?\(name)", detail: "\"\(text)\" is no truth")
+        default: throw APIError(.badRequest, "Invalid value for ?\(name)", detail: "\"\(text)\" is not true or false")
         }
     }
 
     func number(_ name: String) throws(APIError) -> UInt64? {
         guard let text = value(name), !text.isEmpty else { return nil }
         guard let number = UInt64(text) else {
-            throw APIError(.badRequest, "Invalid \(name) value", detail: "\"\(text)\" is no whole number")
+            throw APIError(.badRequest, "Invalid \(name) value", detail: "\"\(text)\" is not a non-negative integer")
         }
         return number
     }
@@ -96,13 +96,14 @@ struct ConsulRequest: Sendable {
         var time = waitDefault
         if let text = value("wait") {
             guard let duration = DurationText.parse(text) else {
-                throw APIError(.badRequest, "Invalid wait time", detail: "\"\(text)\" is no duration like 10s")
+                throw APIError(
+                    .badRequest, "Invalid wait time", detail: "\"\(text)\" is not a valid duration, such as 10s")
             }
             if duration > .zero { time = min(duration, waitMax) }
         }
         guard let text = value("index") else { return nil }
         guard let index = UInt64(text) else {
-            throw APIError(.badRequest, "Invalid index", detail: "\"\(text)\" is no whole number")
+            throw APIError(.badRequest, "Invalid index", detail: "\"\(text)\" is not a non-negative integer")
         }
         return index == 0 ? nil : Wait(index: Int64(clamping: index), time: time)
     }

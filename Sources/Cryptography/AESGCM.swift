@@ -20,7 +20,7 @@ package final class AESGCM: Sendable {
     /// - Parameter key: 16, 24 or 32 octets.
     package init(key: SecretOctets) throws(CryptographyError) {
         guard let algorithm = unsafe Algorithms.shared.pointer(keyOctets: key.count) else {
-            throw .unsuitable(expected: "a key of 16, 24 or 32 octets")
+            throw .unsuitable(expected: "a key of 16, 24 or 32 bytes")
         }
         ERR_clear_error()
         guard let pointer = unsafe EVP_CIPHER_CTX_new() else { throw .library() }
@@ -66,7 +66,7 @@ package final class AESGCM: Sendable {
 
         /// Takes a nonce, and the data that goes with the text.
         private func begin(_ nonce: [UInt8], _ data: [UInt8], isSealing: Bool) throws(CryptographyError) {
-            guard nonce.count == nonceOctets else { throw .unsuitable(expected: "a nonce of \(nonceOctets) octets") }
+            guard nonce.count == nonceOctets else { throw .unsuitable(expected: "a nonce of \(nonceOctets) bytes") }
             var written: Int32 = 0
             ERR_clear_error()
             guard unsafe EVP_CipherInit_ex2(pointer, nil, nil, nonce, isSealing ? 1 : 0, nil) == 1,
@@ -78,7 +78,7 @@ package final class AESGCM: Sendable {
         func seal(
             _ text: [UInt8], nonce: [UInt8], data: [UInt8], head: [UInt8]
         ) throws(CryptographyError) -> [UInt8] {
-            guard let count = Int32(exactly: text.count) else { throw .unsuitable(expected: "a text below 2 GiB") }
+            guard let count = Int32(exactly: text.count) else { throw .unsuitable(expected: "less than 2 GiB of data") }
             try begin(nonce, data, isSealing: true)
             let (start, end) = (head.count, head.count + text.count)
             var isDone = false

@@ -30,7 +30,7 @@ package struct HKDF: Sendable {
         _ mode: Int32, _ secret: SecretOctets, salt: [UInt8], info: [UInt8], count: Int
     ) throws(CryptographyError) -> SecretOctets {
         guard (1...255 * hash.octets).contains(count), info.count <= 1_024 else {
-            throw .unsuitable(expected: "1 to \(255 * hash.octets) octets of key, and at most 1,024 of info")
+            throw .unsuitable(expected: "1 to \(255 * hash.octets) bytes of output, and at most 1,024 bytes of info")
         }
         ERR_clear_error()
         let context = unsafe EVP_PKEY_CTX_new_id(EVP_PKEY_HKDF, nil)

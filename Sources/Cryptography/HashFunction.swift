@@ -24,7 +24,7 @@ package enum HashFunction: Sendable, CaseIterable {
     package func digest(_ message: [UInt8]) -> [UInt8] {
         var digest = [UInt8](repeating: 0, count: octets)
         let isDone = unsafe EVP_Digest(message, message.count, &digest, nil, algorithm.pointer, nil) == 1
-        precondition(isDone, "no memory for a digest")
+        precondition(isDone, "out of memory while computing a digest")
         return digest
     }
 
@@ -36,7 +36,7 @@ package enum HashFunction: Sendable, CaseIterable {
                     algorithm.pointer, key.baseAddress, Int32(key.count), message, message.count,
                     code.baseAddress?.assumingMemoryBound(to: UInt8.self), nil)
             }
-            precondition(unsafe written != nil, "no memory for an authentication code")
+            precondition(unsafe written != nil, "out of memory while computing an HMAC")
         }
     }
 
@@ -46,7 +46,7 @@ package enum HashFunction: Sendable, CaseIterable {
 
         init(_ name: String) {
             guard let found = unsafe EVP_MD_fetch(nil, name, nil) else {
-                preconditionFailure("OpenSSL offers no \(name); see openssl.cnf")
+                preconditionFailure("OpenSSL does not provide \(name); check openssl.cnf")
             }
             unsafe pointer = found
         }
@@ -75,7 +75,7 @@ package enum HashFunction: Sendable, CaseIterable {
     package init(_ function: HashFunction) {
         guard let context = unsafe EVP_MD_CTX_new(),
             unsafe EVP_DigestInit_ex2(context, function.algorithm.pointer, nil) == 1
-        else { preconditionFailure("no memory for a digest") }
+        else { preconditionFailure("out of memory while computing a digest") }
         unsafe self.context = context
         self.function = function
     }
@@ -84,13 +84,13 @@ package enum HashFunction: Sendable, CaseIterable {
 
     package mutating func append(_ piece: [UInt8]) {
         let isDone = unsafe EVP_DigestUpdate(context, piece, piece.count) == 1
-        precondition(isDone, "a digest takes any octets until it ends")
+        precondition(isDone, "cannot update a finalized digest")
     }
 
     package consuming func digest() -> [UInt8] {
         var digest = [UInt8](repeating: 0, count: function.octets)
         let isDone = unsafe EVP_DigestFinal_ex(context, &digest, nil) == 1
-        precondition(isDone, "a digest ends once")
+        precondition(isDone, "cannot finalize a digest twice")
         return digest
     }
 }
@@ -114,7 +114,7 @@ package struct Scrypt: Sendable {
         passphrase: [UInt8], salt: [UInt8], count: Int
     ) throws(CryptographyError) -> SecretOctets {
         guard rounds > 1, rounds & (rounds - 1) == 0, blockSize > 0, parallelism > 0, count > 0 else {
-            throw .unsuitable(expected: "a power of two as rounds, and no count below 1")
+            throw .unsuitable(expected: "a cost that is a power of two, and parameters of at least 1")
         }
         return try unsafe SecretOctets(count: count) { key throws(CryptographyError) in
             ERR_clear_error()

@@ -13,7 +13,7 @@ import COpenSSL
     @unsafe init(owning key: OpaquePointer?) throws(CryptographyError) {
         guard let key = unsafe key else {
             ERR_clear_error()
-            throw .unsuitable(expected: "a key that can be read")
+            throw .unsuitable(expected: "a valid key")
         }
         unsafe pointer = key
     }
@@ -47,14 +47,14 @@ package struct X25519PrivateKey: Sendable {
     /// A key that nobody else has.
     package init() {
         guard let key = try? X25519PrivateKey(SecretOctets([UInt8].random(count: 32))) else {
-            preconditionFailure("no memory for a key")
+            preconditionFailure("out of memory while reading a key")
         }
         self = key
     }
 
     /// - Parameter octets: 32 of them.
     package init(_ octets: SecretOctets) throws(CryptographyError) {
-        guard octets.count == 32 else { throw .unsuitable(expected: "a key of 32 octets") }
+        guard octets.count == 32 else { throw .unsuitable(expected: "a key of 32 bytes") }
         handle = try unsafe octets.withBytes { octets throws(CryptographyError) in
             try unsafe KeyHandle(
                 owning: EVP_PKEY_new_raw_private_key(
@@ -69,7 +69,7 @@ package struct X25519PrivateKey: Sendable {
     ///
     /// - Throws: also for a key of small order, with which anybody could compute them (RFC 7748 §6.1).
     package func sharedSecret(with publicKey: [UInt8]) throws(CryptographyError) -> SecretOctets {
-        guard publicKey.count == 32 else { throw .unsuitable(expected: "a public key of 32 octets") }
+        guard publicKey.count == 32 else { throw .unsuitable(expected: "a public key of 32 bytes") }
         let other = try unsafe KeyHandle(
             owning: EVP_PKEY_new_raw_public_key(EVP_PKEY_X25519, nil, publicKey, publicKey.count))
         let context = unsafe EVP_PKEY_CTX_new(handle.pointer, nil)

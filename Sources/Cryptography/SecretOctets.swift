@@ -72,7 +72,7 @@ extension [UInt8] {
     package static func random(count: Int) -> [UInt8] {
         var octets = [UInt8](repeating: 0, count: count)
         let isDone = unsafe RAND_bytes(&octets, Int32(count)) == 1
-        precondition(isDone, "the system gives no random numbers")
+        precondition(isDone, "the system random number generator failed")
         return octets
     }
 }

@@ -10,7 +10,7 @@ package struct PublicKey: Sendable {
 
     fileprivate init(_ handle: KeyHandle) throws(CryptographyError) {
         guard let algorithm = handle.signatureAlgorithm else {
-            throw .unsuitable(expected: "a key of RSA with 1,024 bits or more, P-256, P-384 or Ed25519")
+            throw .unsuitable(expected: "an RSA (1,024 bits or more), P-256, P-384 or Ed25519 key")
         }
         self.algorithm = algorithm
         self.handle = handle
@@ -105,7 +105,7 @@ package struct PrivateKey: Sendable {
     /// Of ECDSA. The public key is computed.
     private init(_ algorithm: SignatureAlgorithm, _ number: SecretOctets) throws(CryptographyError) {
         guard number.count == algorithm.coordinateOctets else {
-            throw .unsuitable(expected: "a key of \(algorithm.coordinateOctets ?? 0) octets")
+            throw .unsuitable(expected: "a key of \(algorithm.coordinateOctets ?? 0) bytes")
         }
         // RFC 5915 §3.
         try self.init(privateKind: EVP_PKEY_EC, capacity: 128) { key in

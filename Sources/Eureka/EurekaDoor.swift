@@ -89,7 +89,7 @@ package struct EurekaDoor: Sendable {
             guard let answer = try await lists.application(request, services: services) else {
                 throw APIError(
                     .notFound, "Failed to look-up application",
-                    detail: "application \"\(request.name)\": it has no instance")
+                    detail: "application \"\(request.name)\" has no instances")
             }
             return answer
         }
@@ -140,7 +140,7 @@ package struct EurekaDoor: Sendable {
     private func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPAnswer {
         guard let answer = try await lists.vip(request, isSecure: isSecure) else {
             throw APIError(
-                .notFound, "Failed to enumerate vips", detail: "vip \"\(request.name)\": no instance has it")
+                .notFound, "Failed to enumerate vips", detail: "no instance has the VIP address \"\(request.name)\"")
         }
         return answer
     }

@@ -148,7 +148,7 @@ struct InstanceChanges: Sendable {
 
     func setStatus(_ request: EurekaRequest) async throws(APIError) {
         guard let value = try request.query("value") else {
-            throw APIError(.badRequest, "No status value set", detail: "value: it is missing or empty")
+            throw APIError(.badRequest, "No status value set", detail: "value: missing or empty")
         }
         if request.dialect == .netflix { try Self.check(status: value) }
         let lastDirty = try request.lastDirty()
@@ -218,7 +218,8 @@ struct InstanceChanges: Sendable {
             guard let known, var registration = known.entry.registration else { throw Self.unknown(.notFound) }
             try Self.checkIsOurs(known, Self.unknown(.notFound))
             guard known.entry.storedValue == nil, let instance = registration.instance else {
-                throw APIError(.conflict, failure, detail: "an etcd door wrote this entry; put its key there")
+                throw APIError(
+                    .conflict, failure, detail: "this entry was written through the etcd API; update its key there")
             }
             var fields = InstanceFields(of: instance)
             let changed = body(instance, &fields)
@@ -272,7 +273,7 @@ struct InstanceChanges: Sendable {
                 throw APIError(error, failing: message)
             }
         }
-        throw APIError(.conflict, message, detail: "others change the instance all the time; try again")
+        throw APIError(.conflict, message, detail: "too many concurrent updates to the instance; try again")
     }
 
     private func apply(_ intents: [Intent], failing message: String) async throws(APIError) {

@@ -25,7 +25,7 @@ struct HTTPConnection: Sendable {
     /// - Parameter limit: for all of it, TLS included.
     init(_ way: HTTPWay, within limit: Duration) async throws(HTTPFault) {
         guard !way.origin.isSecure || way.tls != nil else {
-            throw HTTPFault(.request, "is spoken to over TLS, which is not set up")
+            throw HTTPFault(.request, "requires TLS, which is not configured")
         }
         let loop = MultiThreadedEventLoopGroup.singleton.any()
         let attempt = Attempt(promise: loop.makePromise())

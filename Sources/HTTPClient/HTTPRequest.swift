@@ -27,10 +27,10 @@ package struct HTTPRequest: Sendable {
     /// The head as it is sent. Nothing in it may end its line early.
     func head(for origin: HTTPOrigin, keepsAlive: Bool) throws(HTTPFault) -> HTTPRequestHead {
         guard !target.isEmpty, target.utf8.allSatisfy({ 0x21...0x7e ~= $0 }) else {
-            throw HTTPFault(.request, "cannot be asked for a target that is empty or not percent-encoded")
+            throw HTTPFault(.request, "was not contacted: the request path is empty or not percent-encoded")
         }
         guard Self.isToken(method.rawValue) else {
-            throw HTTPFault(.request, "cannot be asked by a method that is no word")
+            throw HTTPFault(.request, "was not contacted: the request method is invalid")
         }
         var head = HTTPRequestHead(version: .http1_1, method: method, uri: target)
         head.headers.add(name: "Host", value: origin.authority)
@@ -38,7 +38,7 @@ package struct HTTPRequest: Sendable {
         head.headers.add(contentsOf: headers)
         head.headers.add(contentsOf: credentials)
         for (name, value) in head.headers where !Self.isToken(name) || value.utf8.contains(where: Self.isControl) {
-            throw HTTPFault(.request, "cannot be sent a field with control characters, or whose name is none")
+            throw HTTPFault(.request, "was not contacted: a header has an invalid name or contains control characters")
         }
         if body != nil || [.POST, .PUT, .PATCH].contains(method) {
             head.headers.replaceOrAdd(name: "Content-Length", value: "\(body?.count ?? 0)")

@@ -17,7 +17,7 @@ struct Redirect {
         else { return nil }
         var request = request
         guard let url = Self.url(location, of: request.target, at: way.origin) else {
-            throw HTTPFault(.reply, "redirects to something that is no URL of HTTP")
+            throw HTTPFault(.reply, "redirects to an invalid HTTP URL")
         }
         request.target = url.target
         // Behind a socket there is the server that we call localhost.
@@ -28,7 +28,7 @@ struct Redirect {
         }
         guard !way.origin.isSocket else { throw HTTPFault(.reply, "redirects to another server, \(url.origin)") }
         if url.origin.isSecure, way.tls?.showsCertificate == true {
-            throw HTTPFault(.reply, "redirects to \(url.origin), which must not see our certificate")
+            throw HTTPFault(.reply, "redirects to \(url.origin), which would receive the client certificate")
         }
         request.credentials = [:]
         for name in Self.credentials { request.headers.remove(name: name) }

@@ -33,7 +33,7 @@ package struct JSONReader {
     /// Nothing but blanks may follow.
     package mutating func finish() throws(JSONError) {
         skipBlanks()
-        if offset < bytes.count { throw fail("the end of the text") }
+        if offset < bytes.count { throw fail("the end of the input") }
     }
 
     /// The first byte of the next value, which tells its type; nil at the end.
@@ -94,7 +94,7 @@ package struct JSONReader {
         if take(UInt8(ascii: "}")) { return }
         repeat {
             skipBlanks()
-            guard current == UInt8(ascii: "\"") else { throw fail("a member's name") }
+            guard current == UInt8(ascii: "\"") else { throw fail("a field name") }
             let start = offset
             let name = try readString()
             let place = start..<offset
@@ -216,7 +216,7 @@ package struct JSONReader {
         if take(UInt8(ascii: "\"")) { return String(decoding: bytes[start..<(offset - 1)], as: UTF8.self) }
         var text = Array(bytes[start..<offset])
         while let byte = current {
-            if byte < 0x20 { throw fail("no control character in a string") }
+            if byte < 0x20 { throw fail("control characters in a string to be escaped") }
             offset += 1
             if byte == UInt8(ascii: "\"") { return String(decoding: text, as: UTF8.self) }
             if byte == UInt8(ascii: "\\") { try readEscape(into: &text) } else { text.append(byte) }
@@ -237,7 +237,7 @@ package struct JSONReader {
         case UInt8(ascii: "u"): text.append(contentsOf: String(Character(try readCodePoint())).utf8)
         default:
             offset -= 1
-            throw fail("an escape")
+            throw fail("a valid escape sequence")
         }
     }
 

@@ -78,6 +78,6 @@ extension RegistryError {
     package static func registrationsOnly(_ store: String) -> RegistryError {
         .invalid(
             field: "store", value: store,
-            expected: "registrations over HTTP: it holds no keys, transactions and leases of etcd")
+            expected: "an HTTP registration; this store does not support etcd keys, transactions or leases")
     }
 }

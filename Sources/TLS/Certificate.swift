@@ -48,7 +48,7 @@ import NIOCore
 
     @unsafe private static func read(_ time: UnsafePointer<ASN1_TIME>?) -> (isPast: Bool, text: String) {
         var parts = unsafe tm()
-        guard unsafe ASN1_TIME_to_tm(time, &parts) == 1 else { return (false, "a time that cannot be read") }
+        guard unsafe ASN1_TIME_to_tm(time, &parts) == 1 else { return (false, "an invalid time") }
         func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
         let day = unsafe "\(parts.tm_year + 1_900)-\(two(parts.tm_mon + 1))-\(two(parts.tm_mday))"
         let text = unsafe "\(day)T\(two(parts.tm_hour)):\(two(parts.tm_min)):\(two(parts.tm_sec))Z"

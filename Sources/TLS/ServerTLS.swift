@@ -50,12 +50,12 @@ package final class ServerTLS: Sendable {
         _ parts: TLSParts, _ clients: ClientCertificates, _ protocols: [String]
     ) throws(TLSPartError) -> TLSContext {
         guard parts.certificate != nil else {
-            throw TLSPartError(part: .certificate, why: "is not given", expected: "the server's certificate (PEM)")
+            throw TLSPartError(part: .certificate, why: "is not set", expected: "the server's certificate (PEM)")
         }
         guard clients == .none || parts.authorities != nil else {
             // The system's issue certificates to everybody.
             throw TLSPartError(
-                part: .authorities, why: "is not given", expected: "the authorities of the clients' certificates")
+                part: .authorities, why: "is not set", expected: "the CA bundle for client certificates")
         }
         return try TLSContext(.server(clients), parts, protocols: protocols)
     }

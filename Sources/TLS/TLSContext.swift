@@ -98,13 +98,13 @@ import NIOCore
         let text = parts.key ?? []
         guard let key = unsafe copenssl_private_key(text, Int32(clamping: text.count)) else {
             throw TLSPartError(
-                part: .key, why: "holds no private key that can be read",
+                part: .key, why: "does not contain a readable private key",
                 expected: "-----BEGIN PRIVATE KEY-----, not encrypted")
         }
         defer { unsafe EVP_PKEY_free(key) }
         guard unsafe X509_check_private_key(first.pointer, key) == 1 else {
             throw TLSPartError(
-                part: .key, why: "is not the key of the certificate", expected: "the key that belongs to it")
+                part: .key, why: "does not match the certificate", expected: "the certificate's private key")
         }
         guard unsafe SSL_CTX_use_certificate(pointer, first.pointer) == 1 else { throw Self.error(.certificate) }
         for other in chain.dropFirst() where unsafe copenssl_add_chain_certificate(pointer, other.pointer) != 1 {
@@ -134,9 +134,9 @@ import NIOCore
         let why = "cannot be used: \(TLSFailure.newestReason().text)"
         return switch part {
         case .authorities:
-            TLSPartError(part: part, why: why, expected: "authorities, or those of the system (ca-certificates)")
+            TLSPartError(part: part, why: why, expected: "a CA bundle, or the system CAs (ca-certificates)")
         case .certificate, .key:
-            TLSPartError(part: part, why: why, expected: "an RSA one of 2,048 bits or more, ECDSA or Ed25519")
+            TLSPartError(part: part, why: why, expected: "an RSA (2,048 bits or more), ECDSA or Ed25519 key")
         }
     }
 }

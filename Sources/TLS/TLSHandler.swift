@@ -121,7 +121,7 @@ final class TLSHandler: ChannelDuplexHandler {
         let words = send(context)
         unreadWords = context.channel.isWritable ? 0 : unreadWords + words
         guard unreadWords <= Self.unreadWordsMax else {
-            return fail(context, TLSFault("the other side has TLS answer again and again, and does not read"))
+            return fail(context, TLSFault("the peer keeps sending TLS control messages without reading the replies"))
         }
         if text.readableBytes > 0 {
             wantsText = false
@@ -226,7 +226,9 @@ final class TLSHandler: ChannelDuplexHandler {
         if state == .isOpen {
             if text.readableBytes >= Self.recordOctets { encrypt(context) }
         } else if text.readableBytes > Self.waitingOctetsMax {
-            fail(context, TLSFault("more than \(Self.waitingOctetsMax) octets wait for the TLS handshake"))
+            fail(
+                context,
+                TLSFault("more than \(Self.waitingOctetsMax) bytes were queued before the TLS handshake completed"))
         }
     }
 

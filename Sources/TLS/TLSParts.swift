@@ -44,7 +44,7 @@ extension TLSParts {
         guard let text else { return nil }
         guard let certificates = Certificate.all(in: text) else {
             throw TLSPartError(
-                part: part, why: "holds no certificate, or a broken one", expected: "-----BEGIN CERTIFICATE----- (PEM)")
+                part: part, why: "does not contain a valid certificate", expected: "-----BEGIN CERTIFICATE----- (PEM)")
         }
         return certificates
     }

@@ -27,12 +27,12 @@ package struct XMLReader {
         }
         // With or without a byte order mark, one of the first two octets tells.
         if bytes.starts(with: [0xfe, 0xff]) || bytes.starts(with: [0xff, 0xfe]) || bytes.prefix(2).contains(0) {
-            throw XMLError(offset: 0, reason: "this is UTF-16; write the document in UTF-8")
+            throw XMLError(offset: 0, reason: "the document is UTF-16; encode it as UTF-8")
         }
         do throws(Unicode.UTF8.ValidationError) {
             _ = try UTF8Span(validating: bytes.span)
         } catch {
-            throw XMLError(offset: error.byteOffsets.lowerBound, reason: "no UTF-8; write the document in UTF-8")
+            throw XMLError(offset: error.byteOffsets.lowerBound, reason: "invalid UTF-8; encode the document as UTF-8")
         }
         if bytes.starts(with: [0xef, 0xbb, 0xbf]) { offset = 3 }
     }
@@ -45,8 +45,8 @@ package struct XMLReader {
         while offset < bytes.count {
             if bytes[offset] == UInt8(ascii: "<") { try readMarkup() } else { try readText() }
         }
-        if let element = open.last { throw fail("<\(element.name)> has no end") }
-        guard let root else { throw fail("there is no element") }
+        if let element = open.last { throw fail("<\(element.name)> is not closed") }
+        guard let root else { throw fail("the document has no root element") }
         return root
     }
 
@@ -60,7 +60,7 @@ package struct XMLReader {
             let text = try take(after: "<![CDATA[", until: "]]>")
             try append(Self.withPlainLineEnds(text), from: start)
         } else if isNext("<!") {
-            throw fail("document type declarations are not read, nor the entities that they declare")
+            throw fail("document type declarations are not supported")
         } else if isNext("</") {
             try readEnd()
         } else {
@@ -89,8 +89,8 @@ package struct XMLReader {
         let start = offset
         offset += 1
         let name = try readName()
-        guard root == nil else { throw XMLError(offset: start, reason: "a second element beside the outermost one") }
-        guard open.count < limits.depth else { throw fail("more than \(limits.depth) elements within each other") }
+        guard root == nil else { throw XMLError(offset: start, reason: "more than one root element") }
+        guard open.count < limits.depth else { throw fail("more than \(limits.depth) levels of nested elements") }
         count += 1
         guard count <= limits.elements else { throw fail("more than \(limits.elements) elements") }
         var element = XMLElement(name)
@@ -105,7 +105,7 @@ package struct XMLReader {
                 open.append(element)
                 return
             }
-            guard hadBlank else { throw fail("<\(name) has no \">\"") }
+            guard hadBlank else { throw fail("<\(name) is missing its \">\"") }
             let attribute = try readAttribute()
             guard !element.attributes.contains(where: { $0.name == attribute.name }) else {
                 throw fail("<\(name)> has the attribute \(attribute.name) twice")
@@ -122,10 +122,10 @@ package struct XMLReader {
         offset += 2
         let name = try readName()
         _ = skipBlanks()
-        guard isNext(">") else { throw fail("</\(name) has no \">\"") }
+        guard isNext(">") else { throw fail("</\(name) is missing its \">\"") }
         offset += 1
         guard let element = open.popLast(), element.name.utf8.elementsEqual(name.utf8) else {
-            throw XMLError(offset: start, reason: "</\(name)> ends no element that begins before it")
+            throw XMLError(offset: start, reason: "</\(name)> has no matching start tag")
         }
         close(element)
     }
@@ -154,7 +154,7 @@ package struct XMLReader {
         offset += 1
         _ = skipBlanks()
         guard offset < bytes.count, bytes[offset] == UInt8(ascii: "\"") || bytes[offset] == UInt8(ascii: "'") else {
-            throw fail("the value of \(name) has no quotes")
+            throw fail("the value of \(name) is not quoted")
         }
         let quote = bytes[offset]
         offset += 1
@@ -170,7 +170,7 @@ package struct XMLReader {
                 offset += 1
             }
         }
-        guard offset < bytes.count else { throw fail("the value of \(name) has no end") }
+        guard offset < bytes.count else { throw fail("the value of \(name) has no closing quote") }
         offset += 1
         return XMLAttribute(name, try text(value, from: start))
     }
@@ -213,14 +213,14 @@ package struct XMLReader {
         if !open.isEmpty {
             open[open.count - 1].text += text
         } else if !octets.allSatisfy(XMLText.isBlank) {
-            throw XMLError(offset: start, reason: "text outside of the outermost element")
+            throw XMLError(offset: start, reason: "text outside the root element")
         }
     }
 
     private func text(_ octets: [UInt8], from start: Int) throws(XMLError) -> String {
         let text = String(decoding: octets, as: UTF8.self)
         guard text.unicodeScalars.allSatisfy(XMLText.isCharacter) else {
-            throw XMLError(offset: start, reason: "a control character, which XML has none of")
+            throw XMLError(offset: start, reason: "control characters are not allowed in XML")
         }
         return text
     }
@@ -229,10 +229,10 @@ package struct XMLReader {
     private mutating func readReference() throws(XMLError) -> [UInt8] {
         // The longest that means something is &#x10FFFF;, with some zeros before it.
         let rest = bytes[(offset + 1)...].prefix(16)
-        guard let end = rest.firstIndex(of: UInt8(ascii: ";")) else { throw fail("\"&\" is written &amp;") }
+        guard let end = rest.firstIndex(of: UInt8(ascii: ";")) else { throw fail("\"&\" must be escaped as &amp;") }
         let name = String(decoding: rest[..<end], as: UTF8.self)
         guard let scalar = XMLText.character(named: name) else {
-            throw fail("&\(name); is none of &amp; &lt; &gt; &quot; &apos; and no character's number")
+            throw fail("&\(name); is not &amp; &lt; &gt; &quot; &apos; or a valid character reference")
         }
         offset = end + 1
         return Array(String(Character(scalar)).utf8)

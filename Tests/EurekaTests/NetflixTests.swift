@@ -65,10 +65,13 @@ struct NetflixTests {
         "what is wrong with a registration is said",
         arguments: [
             ("{}", "instance: it is missing"), (#"{"instance":1}"#, "instance: it is missing"), ("{", "body at byte 1"),
-            ("<a/>", "instance: it is missing"), ("<instance>", "body at byte 10: <instance> has no end"),
+            ("<a/>", "instance: it is missing"), ("<instance>", "body at byte 10: <instance> is not closed"),
             ("<!DOCTYPE a><instance/>", "document type declarations"),
             (#"{"instance":{"ipAddr":"1"}}"#, "hostName: it is missing"),
-            (#"{"instance":{"hostName":"h","ipAddr":"1","app":"other"}}"#, "differs from the path's"),
+            (
+                #"{"instance":{"hostName":"h","ipAddr":"1","app":"other"}}"#,
+                "does not match the application in the path,"
+            ),
             (#"{"instance":{"hostName":{},"ipAddr":"1"}}"#, "hostName: expected a text, got {}"),
             (#"{"instance":{"hostName":"h","ipAddr":"1","port":{"$":70000}}}"#, "port.$: expected a whole number"),
             (#"{"instance":{"hostName":"h","ipAddr":"1","port":{"@enabled":"si"}}}"#, "port.@enabled: expected true"),

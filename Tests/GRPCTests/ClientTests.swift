@@ -215,7 +215,7 @@ struct ClientTests {
         configuration.keepaliveInterval = .milliseconds(50)
         configuration.keepaliveDeadline = .milliseconds(100)
         let client = try await GRPCClient.connect(host: "127.0.0.1", port: port, configuration: configuration)
-        await #expect(throws: GRPCStatus(.unavailable, "keepalive: no answer within 0.1 seconds")) {
+        await #expect(throws: GRPCStatus(.unavailable, "keepalive: no response within 0.1 seconds")) {
             try await client.unary("/test.Echo/Now", ByteBuffer())
         }
         await client.closed()
@@ -226,9 +226,9 @@ struct ClientTests {
         arguments: [
             ([], false, "http", "no HTTP/2 from the server within 0.2 seconds"),
             ([], false, "https", "no TLS and HTTP/2 from the server within 0.2 seconds"),
-            ([], true, "http", "closed by the server before it spoke HTTP/2; does it want TLS?"),
-            ([], true, "https", "closed by the server before it spoke HTTP/2"),
-            (Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8), false, "http", "the server speaks no HTTP/2"),
+            ([], true, "http", "closed by the server before the HTTP/2 handshake; does it require TLS?"),
+            ([], true, "https", "closed by the server before the HTTP/2 handshake"),
+            (Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8), false, "http", "the server does not support HTTP/2"),
         ])
     func connectionsThatAreNone(words: [UInt8], closes: Bool, scheme: String, expected: String) async throws {
         let (listener, port) = try await speaker(words, thenCloses: closes)

@@ -73,11 +73,11 @@ struct FrameTests {
         ("a frame within fields", Wire.frame(1, on: 1, request()) + Wire.frame(6, [UInt8](repeating: 0, count: 8)), 1),
         ("fields that go on elsewhere", Wire.frame(1, on: 1, request()) + Wire.frame(9, flags: 4, on: 3), 1),
         ("the rest of nothing", Wire.frame(9, flags: 4, on: 1), 1),
-        ("priority of no stream", Wire.frame(2, [0, 0, 0, 0, 1]), 1),
+        ("PRIORITY on stream 0", Wire.frame(2, [0, 0, 0, 0, 1]), 1),
         ("reset of no stream", Wire.frame(3, [0, 0, 0, 8]), 1),
         ("reset of an idle stream", Wire.frame(3, on: 1, [0, 0, 0, 8]), 1),
         ("short reset", Wire.frame(3, on: 1, [0]), 6),
-        ("settings of a stream", Wire.frame(4, on: 1), 1),
+        ("SETTINGS on a stream other than 0", Wire.frame(4, on: 1), 1),
         ("settings in part", Wire.frame(4, [0, 4, 0]), 6),
         ("an answer with settings", Wire.frame(4, flags: 1, [0, 4, 0, 0, 0, 0]), 6),
         ("push neither on nor off", Wire.frame(4, [0, 2, 0, 0, 0, 2]), 1),
@@ -161,8 +161,8 @@ struct FrameTests {
         ("no data where some was announced", "9", Wire.frame(1, flags: 5, on: 1, block([("a", "b")])), 1),
         ("fields that are no end", nil, Wire.frame(1, flags: 4, on: 1, block([("a", "b")])), 1),
         ("a path at the end", nil, Wire.frame(1, flags: 5, on: 1, block([(":path", "/")])), 1),
-        ("a window that grows by nothing", nil, Wire.frame(8, on: 1, [0, 0, 0, 0]), 1),
-        ("a window beyond bounds", nil, Wire.frame(8, on: 1, [0x7f, 0xff, 0xff, 0xff]), 3),
+        ("WINDOW_UPDATE with an increment of 0", nil, Wire.frame(8, on: 1, [0, 0, 0, 0]), 1),
+        ("flow-control window overflow", nil, Wire.frame(8, on: 1, [0x7f, 0xff, 0xff, 0xff]), 3),
     ]
 
     @Test(arguments: cut)

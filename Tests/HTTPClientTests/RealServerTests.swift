@@ -85,8 +85,8 @@ struct RealServerTests {
             (HTTPAgent(secure, tls: tls), "its certificate is not for 127.0.0.1"),
             (HTTPAgent(secure, tls: try ClientTLS(TLSParts(), protocols: [])), "not trusted"),
             (HTTPAgent(secure), "TLS, which is not set up"), (HTTPAgent(wrong, tls: tls), "no TLS"),
-            (HTTPAgent(closed), "refuses the connection"), (HTTPAgent(HTTPOrigin(socket: "/none")), "no socket there"),
-            (HTTPAgent(HTTPOrigin(host: "no.such.host.invalid", port: 80)), "has a name that does not resolve"),
+            (HTTPAgent(closed), "refused the connection"), (HTTPAgent(HTTPOrigin(socket: "/none")), "no socket there"),
+            (HTTPAgent(HTTPOrigin(host: "no.such.host.invalid", port: 80)), "cannot be resolved"),
         ]
         for (agent, why) in cases {
             let error = await #expect(throws: HTTPFailure.self) { try await agent.send(HTTPRequest(.GET, "/")) }

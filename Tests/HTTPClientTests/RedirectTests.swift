@@ -68,7 +68,7 @@ struct RedirectTests {
         try await RawServer.run([Self.redirect(location)]) { server in
             let agent = HTTPAgent(server.origin, settings: .init(redirectsMax: 1))
             let error = await #expect(throws: HTTPFailure.self) { try await agent.send(request()) }
-            #expect(error?.why == "redirects to something that is no URL of HTTP")
+            #expect(error?.why == "redirects to an invalid HTTP URL")
         }
     }
 }

@@ -76,7 +76,7 @@ struct ReplyTests {
         var testDescription: String { name }
     }
 
-    private static let cut = "closed the connection before its answer was complete"
+    private static let cut = "closed the connection before the response was complete"
     static let bad = [
         Bad(name: "nothing", text: "", why: cut),
         Bad(name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", why: cut),
@@ -98,10 +98,10 @@ struct ReplyTests {
             name: "a head without end",
             text: "HTTP/1.1 200 OK\r\n"
                 + String(repeating: "A: \(String(repeating: "b", count: 1_000))\r\n", count: 200),
-            why: "answered with more header fields than are read"),
+            why: "sent too many response headers"),
         Bad(
             name: "more than is taken", text: "HTTP/1.1 200 OK\r\n\r\n" + String(repeating: "x", count: 1_001),
-            why: "answered with more than 1000 bytes"),
+            why: "sent a response of more than 1000 bytes"),
     ]
 
     @Test("Broken ones are told, and not asked for again", arguments: bad)
@@ -127,16 +127,16 @@ struct ReplyTests {
 
     private static let short = Duration.milliseconds(50)
     static let slow = [
-        Slow(name: "no answer", text: "", waits: HTTPWaits(answer: short), why: "did not answer within \(short)"),
+        Slow(name: "no answer", text: "", waits: HTTPWaits(answer: short), why: "did not respond within \(short)"),
         Slow(
             name: "half a head", text: "HTTP/1.1 200 OK\r\nConte", waits: HTTPWaits(answer: short),
-            why: "did not answer within \(short)"),
+            why: "did not respond within \(short)"),
         Slow(
             name: "silence in the body", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPWaits(silence: short), why: "sent nothing for \(short) in the middle of its answer"),
+            waits: HTTPWaits(silence: short), why: "sent nothing for \(short) in the middle of the response"),
         Slow(
             name: "time for all of it", text: "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc",
-            waits: HTTPWaits(whole: short), why: "did not answer within \(short)"),
+            waits: HTTPWaits(whole: short), why: "did not respond within \(short)"),
     ]
 
     @Test("Servers that stall are left", arguments: slow)

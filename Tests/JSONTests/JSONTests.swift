@@ -23,11 +23,12 @@ struct JSONTests {
         "errors name the place and what was expected",
         arguments: [
             ("", 0, "a value"), ("  ", 2, "a value"), ("[1,]", 3, "a value"), ("[1 2]", 3, "',' or ']'"),
-            (#"{"a" 1}"#, 5, "':'"), (#"{"a":1 "b":2}"#, 7, "',' or '}'"), (#"{1:2}"#, 1, "a member's name"),
+            (#"{"a" 1}"#, 5, "':'"), (#"{"a":1 "b":2}"#, 7, "',' or '}'"), (#"{1:2}"#, 1, "a field name"),
             ("[1", 2, "',' or ']'"), ("tru", 0, "a value"), ("-", 1, "a digit"), ("1.", 2, "a digit"),
-            ("1e", 2, "a digit"), (#""ab"#, 3, "the end of the string"), (#""\q""#, 2, "an escape"),
-            (#""\u12"#, 5, "four hexadecimal digits"), ("\"a\u{1}\"", 2, "no control character in a string"),
-            ("1 2", 2, "the end of the text"), ("01", 1, "the end of the text"), ("NaN", 0, "a value"),
+            ("1e", 2, "a digit"), (#""ab"#, 3, "the end of the string"), (#""\q""#, 2, "a valid escape sequence"),
+            (#""\u12"#, 5, "four hexadecimal digits"),
+            ("\"a\u{1}\"", 2, "control characters in a string to be escaped"),
+            ("1 2", 2, "the end of the input"), ("01", 1, "the end of the input"), ("NaN", 0, "a value"),
             ("\u{feff}1", 0, "a value"), (#""\"#, 2, "the end of the string"),
         ])
     func errors(text: String, offset: Int, expected: String) {

@@ -48,8 +48,8 @@ struct HandshakeTests {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(protocols: ["dot"]), files.serverTLS(protocols: ["h2"]))
         try pair.move()
-        #expect(pair.client.end.faults == ["the server speaks TLS, but nothing within it that we do"])
-        #expect(pair.server.end.faults == ["the client speaks TLS, but nothing within it that we do"])
+        #expect(pair.client.end.faults == ["the server offers no supported application protocol (ALPN)"])
+        #expect(pair.server.end.faults == ["the client offers no supported application protocol (ALPN)"])
         #expect(!pair.client.channel.isActive && !pair.server.channel.isActive)
     }
 
@@ -66,7 +66,9 @@ struct HandshakeTests {
         let pair = try TLSPair(files.clientTLS(), host: host, files.serverTLS())
         try pair.move()
         let names = "common_name=server, alternative_names=server.test,*.wild.test,127.0.0.1,::1"
-        #expect(pair.client.end.faults == (isGood ? [] : ["its certificate is not for \(host), but for \(names)"]))
+        #expect(
+            pair.client.end.faults
+                == (isGood ? [] : ["its certificate is not valid for \(host); it is valid for \(names)"]))
         if isGood { #expect(pair.server.end.agreements.map(\.serverName) == [serverName]) }
     }
 
@@ -76,7 +78,7 @@ struct HandshakeTests {
     func impossibleHosts(host: String) async throws {
         let files = try await TestCertificates.shared
         let error = #expect(throws: TLSFault.self) { try TLSPair(files.clientTLS(), host: host, nil) }
-        #expect(error?.description == "no certificate can be for the name \(host)")
+        #expect(error?.description == "\(host) is not a valid name for a certificate")
     }
 
     @Test("servers that are not trusted")
@@ -85,7 +87,7 @@ struct HandshakeTests {
         let expired = try TLSPair(files.clientTLS(), ServerTLS(files.parts(files.expiredServer), protocols: []))
         try expired.move()
         #expect(expired.client.end.faults.count == 1)
-        #expect(expired.client.end.faults[0].hasPrefix("its certificate ended at 20"))
+        #expect(expired.client.end.faults[0].hasPrefix("its certificate expired at 20"))
         #expect(expired.server.end.faults == ["the client says that our certificate is not valid now"])
         let strange = try TLSPair(
             ClientTLS(files.parts(nil, trusting: files.stranger), protocols: []), files.serverTLS())
@@ -135,7 +137,7 @@ struct HandshakeTests {
                 case (.none, .required):
                     (
                         "the server demands a client certificate, and we have none",
-                        "the client shows no certificate, and must"
+                        "the client did not present the required certificate"
                     )
                 case (.strange, _):
                     (
@@ -143,7 +145,7 @@ struct HandshakeTests {
                         "its certificate is not trusted: "
                     )
                 case (.expired, _):
-                    ("the server says that our client certificate is not valid now", "its certificate ended at 20")
+                    ("the server says that our client certificate is not valid now", "its certificate expired at 20")
                 }
             #expect(pair.client.end.faults == (fault.map { [$0.client] } ?? []), "\(shown)")
             #expect(pair.server.end.faults.count == (fault == nil ? 0 : 1), "\(shown)")
@@ -180,8 +182,10 @@ struct HandshakeTests {
             side.channel.embeddedEventLoop.run()
             #expect(!side.channel.isActive)
         }
-        #expect(pair.client.end.faults == ["the server cut the TLS handshake off; does it speak TLS?"])
-        #expect(pair.server.end.faults == ["the client cut the TLS handshake off; does it speak TLS?"])
+        #expect(
+            pair.client.end.faults == ["the server closed the connection during the TLS handshake; does it use TLS?"])
+        #expect(
+            pair.server.end.faults == ["the client closed the connection during the TLS handshake; does it use TLS?"])
     }
 
     @Test("a connection that is cut within the handshake, after every step of it")
@@ -193,8 +197,14 @@ struct HandshakeTests {
             if steps > 0 { try pair.move(from: pair.client, to: pair.server) }
             pair.client.channel.pipeline.fireChannelInactive()
             pair.server.channel.pipeline.fireChannelInactive()
-            #expect(pair.client.end.faults == ["the server cut the TLS handshake off; does it speak TLS?"])
-            #expect(pair.server.end.faults == ["the client cut the TLS handshake off; does it speak TLS?"])
+            #expect(
+                pair.client.end.faults == [
+                    "the server closed the connection during the TLS handshake; does it use TLS?"
+                ])
+            #expect(
+                pair.server.end.faults == [
+                    "the client closed the connection during the TLS handshake; does it use TLS?"
+                ])
             #expect(early.error is TLSFault)
         }
     }
@@ -211,7 +221,7 @@ struct HandshakeTests {
         for _ in 0..<2 { pair.client.channel.write(half, promise: nil) }
         #expect(pair.client.end.faults.isEmpty)
         #expect(pair.client.write(half).error is TLSFault)
-        #expect(pair.client.end.faults == ["more than 1048576 octets wait for the TLS handshake"])
+        #expect(pair.client.end.faults == ["more than 1048576 bytes were queued before the TLS handshake completed"])
         // In time, and the limit means nothing afterwards.
         let other = try TLSPair(files.clientTLS(), files.serverTLS())
         try other.move()

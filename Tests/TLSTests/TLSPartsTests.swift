@@ -46,8 +46,8 @@ struct TLSPartsTests {
         let (certificate, key) = (try read(identity.certificate), try read(identity.key))
         let encrypted = authority.path("encrypted.key")
         try await authority.openssl(["ec", "-in", identity.key, "-aes128", "-passout", "pass:x", "-out", encrypted])
-        let noCertificate = "holds no certificate, or a broken one"
-        let noKey = "holds no private key that can be read"
+        let noCertificate = "does not contain a valid certificate"
+        let noKey = "does not contain a readable private key"
         let cut = Array(certificate.prefix(certificate.count / 2))
         let spoilt = String(decoding: certificate, as: UTF8.self).replacing("MII", with: "MIJ")
         let cases: [(TLSParts, TLSPartError.Part, String)] = [
@@ -64,7 +64,7 @@ struct TLSPartsTests {
             (TLSParts(certificate: certificate, key: try read(encrypted)), .key, noKey),
             (
                 TLSParts(certificate: certificate, key: try read(stranger.key)), .key,
-                "is not the key of the certificate"
+                "does not match the certificate"
             ),
         ]
         for (parts, part, why) in cases {

@@ -27,12 +27,13 @@ struct XMLReaderTests {
     @Test(
         "what is refused is refused with its place and a reason",
         arguments: [
-            ("", 0, "there is no element"), ("  <!-- -->", 10, "there is no element"),
-            ("<a>", 3, "<a> has no end"), ("<a", 2, "<a has no \">\""), ("<a b", 4, "the attribute b has no value"),
+            ("", 0, "the document has no root element"), ("  <!-- -->", 10, "the document has no root element"),
+            ("<a>", 3, "<a> is not closed"), ("<a", 2, "<a is missing its \">\""),
+            ("<a b", 4, "the attribute b has no value"),
             ("<a></b>", 3, "</b> ends no element"), ("</a>", 0, "</a> ends no element"),
             ("<a/><b/>", 4, "a second element"), ("<a/>x", 4, "text outside"), ("x<a/>", 0, "text outside"),
-            ("<a b=1/>", 5, "the value of b has no quotes"), ("<a b='1/>", 9, "the value of b has no end"),
-            ("<a b='1'c='2'/>", 8, "<a has no \">\""), ("<a b='' b=''/>", 12, "the attribute b twice"),
+            ("<a b=1/>", 5, "the value of b is not quoted"), ("<a b='1/>", 9, "the value of b has no end"),
+            ("<a b='1'c='2'/>", 8, "<a is missing its \">\""), ("<a b='' b=''/>", 12, "the attribute b twice"),
             ("<a b='<'/>", 6, "\"<\" in the value of b"), ("< a/>", 1, "expected a name"),
             ("<1/>", 1, "expected a name"), ("<a>&b;</a>", 3, "&b; is none of"), ("<a>&</a>", 3, "written &amp;"),
             ("<a>&#0;</a>", 3, "&#0; is none of"), ("<a>&#xD800;</a>", 3, "&#xD800; is none of"),

@@ -17,7 +17,7 @@ extension Check {
             return text
         }
         guard let name = try text("Name") ?? defaultName else {
-            throw APIError(.badRequest, "Missing check name", detail: "Name: it is missing or empty")
+            throw APIError(.badRequest, "Missing check name", detail: "Name: missing or empty")
         }
         let (checkID, plainID) = (try text("CheckID"), try text("ID"))
         let id = checkID ?? plainID ?? defaultID ?? name
@@ -53,7 +53,7 @@ extension Check {
         guard let text else { return nil }
         guard let status = Status(rawValue: text.lowercased()) else {
             throw APIError(
-                .badRequest, "Invalid check status", detail: "\"\(text)\" is none of passing, warning, critical")
+                .badRequest, "Invalid check status", detail: "\"\(text)\" is not one of passing, warning, critical")
         }
         return status
     }
@@ -63,7 +63,7 @@ extension Check {
         let names = ["Args", "ScriptArgs", "Script", "DockerContainerID", "AliasNode", "AliasService", "OSService"]
         for name in names where isGiven(body.any(name)) {
             throw APIError(
-                .badRequest, "Invalid check", detail: "\(name): this agent knows TTL, HTTP, TCP and GRPC checks only")
+                .badRequest, "Invalid check", detail: "\(name): only TTL, HTTP, TCP and GRPC checks are supported")
         }
     }
 
@@ -87,7 +87,8 @@ extension Check {
             throw APIError(.badRequest, "Invalid check", detail: "expected one of TTL, HTTP, TCP, GRPC")
         }
         guard let interval = try body.milliseconds("Interval"), interval > 0 else {
-            throw APIError(.badRequest, "Invalid check", detail: "Interval: it must be above 0 for this type of check")
+            throw APIError(
+                .badRequest, "Invalid check", detail: "Interval: must be greater than 0 for this type of check")
         }
         definition.append(("Interval", .string(DurationText.format(.milliseconds(interval)))))
         if let timeout = try body.milliseconds("Timeout"), timeout > 0 {
@@ -99,7 +100,7 @@ extension Check {
         for name in ["TLSSkipVerify", "GRPCUseTLS"] where try body.bool(name) == true {
             throw APIError(
                 .badRequest, "Invalid check",
-                detail: "\(name): this agent looks at certificates, and asks over gRPC without TLS")
+                detail: "\(name): not supported; HTTPS checks verify certificates, and gRPC checks do not use TLS")
         }
         if let header = body.any("Header") { definition.append(("Header", header)) }
     }

@@ -84,7 +84,7 @@ package struct CheckQuestion: Sendable {
     ///   - isFromHere: whether the registrant is on this machine, which also allows loopback and host names.
     func check(isAt address: String, isFromHere: Bool) throws(APIError) {
         guard let host else {
-            throw APIError(.badRequest, "Invalid check", detail: "expected a URL, or an address with a port, to ask")
+            throw APIError(.badRequest, "Invalid check", detail: "expected a URL or host:port to probe")
         }
         let own = ServiceHost(text: address.lowercased())
         let isAllowed =

@@ -27,7 +27,7 @@ package struct FoundCheck: Sendable {
             return
         }
         guard let question = CheckQuestion(check) else {
-            throw APIError(.badRequest, "Invalid check", detail: "expected an address with a port to ask")
+            throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
         // Catalogs look at what runs here.
         try question.check(isAt: address, isFromHere: true)

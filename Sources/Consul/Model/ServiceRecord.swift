@@ -153,7 +153,7 @@ struct ServiceRecord: Sendable {
     private static func otherStatus(_ status: String, _ id: String) -> Check {
         Check(
             id: "\(otherStatusMark)\(id)", name: "Registered status", status: .critical,
-            output: "its status is \(status)")
+            output: "the instance status is \(status)")
     }
 
     private static let otherStatusMark = "_status:"

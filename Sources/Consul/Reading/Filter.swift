@@ -77,7 +77,7 @@ struct FilterReader {
         var reader = FilterReader(rest: text[...])
         try reader.advance()
         let filter = try reader.readAny()
-        guard reader.token == .end else { throw reader.mismatch("and, or, or the end") }
+        guard reader.token == .end else { throw reader.mismatch("\"and\", \"or\" or the end of the filter") }
         return filter
     }
 
@@ -87,7 +87,7 @@ struct FilterReader {
         let found =
             switch token {
             case .word(let text), .sign(let text): "\"\(text)\""
-            case .text(let text): "the text \"\(text)\""
+            case .text(let text): "the string \"\(text)\""
             case .end: "the end"
             }
         return APIError(
@@ -165,7 +165,7 @@ struct FilterReader {
     private mutating func readOne() throws(APIError) -> Filter {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= Self.depthMax else { throw mismatch("less within each other") }
+        guard depth <= Self.depthMax else { throw mismatch("at most \(Self.depthMax) levels of nesting") }
         if try take(word: "not") { return .not(try readOne()) }
         if try take(sign: "(") {
             let filter = try readAny()

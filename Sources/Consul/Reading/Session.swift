@@ -95,7 +95,7 @@ struct Session: Sendable {
 
     func checkTTL() throws(APIError) {
         guard let ttl, !(Self.shortestTTL...Self.longestTTL).contains(ttl) else { return }
-        throw APIError(.badRequest, "Invalid Session TTL", detail: "TTL: it must be between 10s and 24h")
+        throw APIError(.badRequest, "Invalid Session TTL", detail: "TTL: must be between 10s and 24h")
     }
 
     var shown: JSONValue {

@@ -44,8 +44,8 @@ extension ChangeIndex {
 
     private var tooManyWait: APIError {
         APIError(
-            .tooManyRequests, "Too many requests wait for a change",
-            detail: "this node lets \(waitingMax) wait; ask another one, or again a little later", retryAfterSeconds: 5)
+            .tooManyRequests, "Too many blocking queries",
+            detail: "the limit is \(waitingMax) per node; retry later or use another node", retryAfterSeconds: 5)
     }
 
     /// Looks made anew when something happened meanwhile. The last one may be a moment older than its revision says,

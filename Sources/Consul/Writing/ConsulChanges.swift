@@ -350,7 +350,7 @@ struct ConsulChanges: Sendable {
         try await writer.seek([storeID], in: namespace, failing: Self.failure)
     }
 
-    private static let failure = "The change was refused"
+    private static let failure = "The change was rejected"
 
     func apply(_ intents: [Intent]) async throws(APIError) {
         do throws(RegistryError) {
@@ -374,6 +374,6 @@ struct ConsulChanges: Sendable {
                 throw APIError(ofConsul: error, failing: Self.failure)
             }
         }
-        throw APIError(.conflict, Self.failure, detail: "others change it all the time; try again")
+        throw APIError(.conflict, Self.failure, detail: "too many concurrent updates; try again")
     }
 }

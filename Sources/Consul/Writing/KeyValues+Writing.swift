@@ -13,7 +13,7 @@ extension KeyValues {
         let conditions = ["cas", "acquire", "release"].filter(request.has)
         if conditions.count > 1 {
             throw APIError(
-                .badRequest, "Conflicting flags", detail: "only one of cas, acquire and release may be there")
+                .badRequest, "Conflicting flags", detail: "only one of cas, acquire and release is allowed")
         }
         if !conditions.isEmpty { try checkDecidesAlone() }
         guard request.body.count <= Self.valueMax else {
@@ -52,7 +52,7 @@ extension KeyValues {
         guard !decidesAlone else { return }
         throw APIError(
             .internalServerError, "Comparisons and locks need --store etcd",
-            detail: "each node of a gossip cluster takes writes by itself")
+            detail: "the nodes of a gossip cluster accept writes independently")
     }
 
     /// False when somebody else holds the key.

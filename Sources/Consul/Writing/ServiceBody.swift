@@ -15,7 +15,7 @@ extension ServiceRecord {
     ///   - node: where it runs.
     init(_ body: JSONMembers, nameMember: String, on node: NodeRecord) throws(APIError) {
         guard let name = try body.string(nameMember), !name.isEmpty else {
-            throw APIError(.badRequest, "Missing service name", detail: "\(nameMember): it is missing or empty")
+            throw APIError(.badRequest, "Missing service name", detail: "\(nameMember): missing or empty")
         }
         let id = try body.string("ID") ?? ""
         self.init(name: name, id: id.isEmpty ? name : id, node: node.name, nodeAddress: node.address)

@@ -84,7 +84,7 @@ struct EurekaLists: Sendable {
         guard let changes = deltaLog.changes(in: request.namespace) else {
             // No list has this hash code, so that every client reads the whole one.
             var answer = try await self.answer(request, [], revision: revision, hash: "INCOMPLETE_1_")
-            answer.headers[.errorDetail] = "more has changed than is told here; read apps"
+            answer.headers[.errorDetail] = "the delta is incomplete; fetch the full list from apps"
             return answer
         }
         let list = DeltaList(changes, in: registry, request.namespace)

@@ -14,7 +14,7 @@ enum BodyReader {
         guard let value, case .object = value else {
             throw APIError(
                 .badRequest, "Missing required field(s): hostname, application, vipAddress or IPAddress",
-                detail: "instance: it is missing, or no object")
+                detail: "instance: missing or not an object")
         }
         return value
     }

@@ -35,7 +35,7 @@ struct DataCenter {
             case "myown", "netflix": return nil
             default:
                 throw EurekaInstance.failed.with(
-                    detail: "instanceId: it is missing, and \"\(name)\" is no data centre that tells it")
+                    detail: "instanceId: missing, and it cannot be derived for the data center \"\(name)\"")
             }
             let id = metadata?.last { $0.0 == key }.map { InstanceXML.text(of: $0.1) } ?? ""
             return id.isEmpty ? nil : id

@@ -10,7 +10,7 @@ struct EurekaInstance: Sendable {
     static let defaultLeaseSeconds: UInt32 = 90
     static let statuses = ["UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN"]
 
-    static let failed = APIError(.badRequest, "Failed to register instance", detail: "body: it is no instance")
+    static let failed = APIError(.badRequest, "Failed to register instance", detail: "body: not a valid instance")
 
     var app: String
     /// Unique within the application.
@@ -57,7 +57,8 @@ struct EurekaInstance: Sendable {
         try Self.checkRequired(fields, in: dialect)
         guard dialect == .netflix ? app.uppercased() == path.uppercased() : app.isExactly(path) else {
             throw APIError(
-                .badRequest, "Application name mismatch", detail: "app: \"\(app)\" differs from the path's \"\(path)\"")
+                .badRequest, "Application name mismatch",
+                detail: "app: \"\(app)\" does not match the application in the path, \"\(path)\"")
         }
         let id = fields.text(.instanceID)
         instanceID = id.isEmpty ? try center.instanceID ?? fields.text(.hostName) : id
@@ -94,7 +95,7 @@ struct EurekaInstance: Sendable {
         guard let missing = required.first(where: { fields.text($0).isEmpty }) else { return }
         throw APIError(
             .badRequest, "Missing required field(s): hostname, application, vipAddress or IPAddress",
-            detail: "\(missing.rawValue): it is missing or empty")
+            detail: "\(missing.rawValue): missing or empty")
     }
 
     private func checkLengths() throws(APIError) {

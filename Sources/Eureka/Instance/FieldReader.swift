@@ -31,7 +31,7 @@ struct FieldReader {
         switch value(name) {
         case nil: return ""
         case .string(let text)?, .number(let text)?: return text
-        case let other?: throw mismatch(name, other, expected: "a text")
+        case let other?: throw mismatch(name, other, expected: "a string")
         }
     }
 
@@ -41,7 +41,7 @@ struct FieldReader {
         if text.isEmpty { return nil }
         guard let number = Int64(text), range.contains(number) else {
             throw mismatch(
-                name, value, expected: "a whole number from \(range.lowerBound) to \(range.upperBound)")
+                name, value, expected: "an integer from \(range.lowerBound) to \(range.upperBound)")
         }
         return number
     }

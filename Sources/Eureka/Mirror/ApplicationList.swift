@@ -64,9 +64,9 @@ package struct ApplicationList: Sendable {
             let applications = try JSONValue.parse(body).member("applications")
             if case .object? = applications, let applications { return applications }
         } catch {
-            throw Fault(reason: "answers with broken JSON: \(error)")
+            throw Fault(reason: "returned invalid JSON: \(error)")
         }
-        throw Fault(reason: "answers with something else than Eureka's applications")
+        throw Fault(reason: "did not return a Eureka application list")
     }
 
     /// The document in the form that the JSON has.
@@ -75,10 +75,10 @@ package struct ApplicationList: Sendable {
         do throws(XMLError) {
             root = try XMLReader.parse(body, limits: limits)
         } catch {
-            throw Fault(reason: "answers with broken XML: \(error)")
+            throw Fault(reason: "returned invalid XML: \(error)")
         }
         guard root.name == "applications" else {
-            throw Fault(reason: "answers with something else than Eureka's applications")
+            throw Fault(reason: "did not return a Eureka application list")
         }
         return .object(
             [("application", .array(root.children.filter { $0.name == "application" }.map(Self.application)))]
@@ -118,7 +118,7 @@ package struct ListedElsewhere: Hashable, Sendable {
         } catch {
             name = "\(app)/\(text("instanceId").isEmpty ? text("hostName") : text("instanceId"))"
             registration = nil
-            problem = "\(name) is left out: \(error.detail)"
+            problem = "skipped \(name): \(error.detail)"
         }
     }
 }

@@ -67,13 +67,14 @@ final class ClientConnection: HTTP2Connection {
     }
 
     override func failed(_ code: HTTP2Code, _ reason: String) {
-        let text = hasBegun ? "the server breaks the rules of HTTP/2: \(reason)" : "the server speaks no HTTP/2"
+        let text = hasBegun ? "HTTP/2 protocol error: \(reason)" : "the server does not support HTTP/2"
         fail(GRPCStatus(.unavailable, text))
     }
 
     /// What a server that wants TLS does without a word.
     private var closedAtOnce: String {
-        "closed by the server before it spoke HTTP/2" + (configuration.scheme == "https" ? "" : "; does it want TLS?")
+        "closed by the server before the HTTP/2 handshake"
+            + (configuration.scheme == "https" ? "" : "; does it require TLS?")
     }
 
     override func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
@@ -123,7 +124,7 @@ final class ClientConnection: HTTP2Connection {
         if let pingSent {
             if now >= pingSent + TimeAmount(configuration.keepaliveDeadline) {
                 return fail(
-                    GRPCStatus(.unavailable, "keepalive: no answer within \(configuration.keepaliveDeadline)"))
+                    GRPCStatus(.unavailable, "keepalive: no response within \(configuration.keepaliveDeadline)"))
             }
         } else if now >= lastRead + TimeAmount(interval), !streams.isEmpty || configuration.keepaliveWithoutCalls {
             pingSent = now
@@ -140,12 +141,13 @@ final class ClientConnection: HTTP2Connection {
         if let refusal { return stream.ended(refusal) }
         guard !ids.keys.contains(ObjectIdentifier(stream)), !stream.hasEnded else { return }
         guard streams.count < configuration.callsMax else {
-            return stream.ended(GRPCStatus(.resourceExhausted, "\(streams.count) calls are under way on a connection"))
+            return stream.ended(
+                GRPCStatus(.resourceExhausted, "\(streams.count) calls are already in flight on this connection"))
         }
         let id = nextID
         // After 2^30 calls the connection is worn out.
         nextID += 2
-        if nextID > Self.windowMax { refusal = GRPCStatus(.unavailable, "connection has used up its streams") }
+        if nextID > Self.windowMax { refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs") }
         let call = Call(
             id: id, stream: stream, reader: MessageReader(bytesMax: configuration.messageBytesMax, encoding: nil))
         if let timeout = head.timeout {
@@ -224,19 +226,21 @@ final class ClientConnection: HTTP2Connection {
             (idleFrames, idleFramesSince) = (0, lastRead)
         }
         idleFrames += 1
-        if idleFrames > Self.idleFramesMax { goAway(.enhanceYourCalm, "too many frames that bring nothing") }
+        if idleFrames > Self.idleFramesMax { goAway(.enhanceYourCalm, "too many empty frames") }
     }
 
     override func wentAway(_ code: HTTP2Code, _ text: String) {
         let reason = text.isEmpty ? "" : " \(text)"
-        refusal = refusal ?? GRPCStatus(.unavailable, "the server closes the connection: \(code)\(reason)")
+        refusal = refusal ?? GRPCStatus(.unavailable, "the server is closing the connection: \(code)\(reason)")
         leaveSoon()
     }
 
     override func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {
         guard let call = stream as? Call else { return }
         if call.hasHead {
-            guard isLast else { return refuse(call, GRPCStatus(.internalError, "fields within the answer")) }
+            guard isLast else {
+                return refuse(call, GRPCStatus(.internalError, "unexpected headers in the middle of the response"))
+            }
         } else {
             let http = fields.first(name: ":status") ?? ""
             // An interim answer (RFC 9110 §15.2) is not the head.
@@ -250,12 +254,14 @@ final class ClientConnection: HTTP2Connection {
         guard isLast else { return }
         let status = ClientStatus.of(trailers: fields)
         let isCut = status == .ok && call.reader.bufferedBytes > 0
-        conclude(call, isCut ? GRPCStatus(.internalError, "the answer ended within a message") : status)
+        conclude(call, isCut ? GRPCStatus(.internalError, "the response ended in the middle of a message") : status)
     }
 
     override func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {
         guard let call = stream as? Call else { return }
-        guard call.hasHead else { return refuse(call, GRPCStatus(.internalError, "data before the answer's head")) }
+        guard call.hasHead else {
+            return refuse(call, GRPCStatus(.internalError, "data received before the response headers"))
+        }
         call.reader.append(data)
         do {
             while let message = try call.reader.next() { call.stream.received(message) }

@@ -19,7 +19,7 @@ enum ClientStatus {
     static func reason(of error: any Error) -> String {
         if let status = error as? GRPCStatus { return status.message }
         guard let error = error as? NIOConnectionError else { return "\(error)" }
-        if error.dnsAError != nil || error.dnsAAAAError != nil { return "no address for the name \(error.host)" }
+        if error.dnsAError != nil || error.dnsAAAAError != nil { return "cannot resolve \(error.host)" }
         let reasons = error.connectionErrors.map { failure in
             (failure.error as? IOError).map { $0.errnoCode == ECONNREFUSED ? "connection refused" : "\($0)" }
                 ?? "\(failure.error)"
@@ -41,7 +41,7 @@ enum ClientStatus {
             case "429", "502", "503", "504": .unavailable
             default: .unknown
             }
-        return GRPCStatus(code, "no gRPC answer: HTTP status \(http), content type \(contentType ?? "none")")
+        return GRPCStatus(code, "not a gRPC response: HTTP status \(http), content type \(contentType ?? "none")")
     }
 
     /// A stream that was reset (PROTOCOL-HTTP2.md of the gRPC project, "Errors").

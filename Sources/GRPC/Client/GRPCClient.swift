@@ -59,7 +59,7 @@ package final class GRPCClient: Sendable {
         let alarm = channel.eventLoop.scheduleTask(deadline: deadline) { [connection, configuration] in
             let protocols = configuration.scheme == "https" ? "TLS and HTTP/2" : "HTTP/2"
             connection.value.fail(
-                GRPCStatus(.unavailable, "no \(protocols) from the server within \(configuration.connectTimeout)"))
+                GRPCStatus(.unavailable, "the \(protocols) handshake timed out after \(configuration.connectTimeout)"))
         }
         defer { alarm.cancel() }
         try await withTaskCancellationHandler {
@@ -103,12 +103,12 @@ package final class GRPCClient: Sendable {
         let stream = open(path, metadata, timeout: timeout)
         stream.start(first: message, isLast: true)
         guard let answer = try await stream.next() else {
-            throw GRPCStatus(.internalError, "\(path): the server ended the call without an answer")
+            throw GRPCStatus(.internalError, "\(path): the server ended the call without a response")
         }
         // The status is what counts, and it comes after the message.
         if try await stream.next() != nil {
             stream.cancel()
-            throw GRPCStatus(.internalError, "\(path): the server sent more than one answer")
+            throw GRPCStatus(.internalError, "\(path): the server sent more than one response")
         }
         return answer
     }

@@ -15,13 +15,15 @@ extension HTTP2Connection {
         }
         if !hasPreface {
             let start = bytes.readableBytesView.prefix(Self.preface.count)
-            guard Self.preface.starts(with: start) else { return goAway(.protocolError, "this port speaks HTTP/2") }
+            guard Self.preface.starts(with: start) else {
+                return goAway(.protocolError, "invalid HTTP/2 connection preface")
+            }
             hasPreface = start.count == Self.preface.count
             if hasPreface { bytes.moveReaderIndex(forwardBy: start.count) }
         }
         while hasPreface, !isOver, !isServer || context?.channel.isWritable != false, let head = FrameHead(bytes) {
             guard head.length <= Self.frameBytesMax else {
-                return goAway(.frameSizeError, "a frame of \(head.length) bytes")
+                return goAway(.frameSizeError, "frame too large: \(head.length) bytes")
             }
             guard bytes.readableBytes >= FrameHead.bytes + head.length else { break }
             bytes.moveReaderIndex(forwardBy: FrameHead.bytes)
@@ -35,10 +37,10 @@ extension HTTP2Connection {
 
     private func receive(_ head: FrameHead, _ payload: ByteBuffer) {
         if let block, head.kind != .continuation || head.stream != block.stream {
-            return goAway(.protocolError, "fields without their end")
+            return goAway(.protocolError, "expected a CONTINUATION frame")
         }
         guard hasBegun || head.kind == .settings && !head.has(FrameHead.ack) else {
-            return goAway(.protocolError, "no SETTINGS at first")
+            return goAway(.protocolError, "the first frame must be SETTINGS")
         }
         switch head.kind {
         case .data: receiveData(head, payload)
@@ -50,10 +52,10 @@ extension HTTP2Connection {
         case .goAway: receiveGoAway(head, payload)
         case .windowUpdate: receiveWindowUpdate(head, payload)
         case .priority:
-            guard head.stream != 0 else { return goAway(.protocolError, "priority of no stream") }
+            guard head.stream != 0 else { return goAway(.protocolError, "PRIORITY on stream 0") }
             if head.length != 5 { breakOff(head.stream, .frameSizeError) }
             received(.priority)
-        case .pushPromise: goAway(.protocolError, "a promise that nobody wants")
+        case .pushPromise: goAway(.protocolError, "unexpected PUSH_PROMISE")
         case nil: received(nil)
         }
     }
@@ -78,16 +80,16 @@ extension HTTP2Connection {
 
     private func receiveData(_ head: FrameHead, _ payload: ByteBuffer) {
         guard head.stream != 0, let data = withoutPadding(head, payload) else {
-            return goAway(.protocolError, "data of no stream, or less than its padding")
+            return goAway(.protocolError, "DATA on stream 0 or with invalid padding")
         }
         receiveWindow -= head.length
-        guard receiveWindow >= 0 else { return goAway(.flowControlError, "more than the window of the connection") }
+        guard receiveWindow >= 0 else { return goAway(.flowControlError, "connection flow-control window exceeded") }
         // No window bounds frames that bring nothing.
         if data.readableBytes == 0, !head.has(FrameHead.endStream) { received(nil) }
         if let stream = streams[head.stream] {
             receive(data, isLast: head.has(FrameHead.endStream), of: head.length, on: stream)
         } else if head.stream > lastStreamID {
-            return goAway(.protocolError, "data of a stream that has not begun")
+            return goAway(.protocolError, "DATA on an idle stream")
         } else if head.length < 64 {
             // The stream was ended while this was on its way. Large frames are bounded by the window.
             received(nil)
@@ -130,7 +132,7 @@ extension HTTP2Connection {
     private func receiveHeaders(_ head: FrameHead, _ payload: ByteBuffer) {
         guard head.stream != 0, var bytes = withoutPadding(head, payload),
             !head.has(FrameHead.priority) || bytes.readSlice(length: 5) != nil
-        else { return goAway(.protocolError, "fields of no stream, or cut") }
+        else { return goAway(.protocolError, "HEADERS on stream 0 or truncated") }
         let isLast = head.has(FrameHead.endStream)
         guard head.has(FrameHead.endHeaders) else {
             return block = (head.stream, isLast, ByteBuffer(bytes: bytes.readableBytesView), 0)
@@ -139,13 +141,13 @@ extension HTTP2Connection {
     }
 
     private func receiveContinuation(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard var block else { return goAway(.protocolError, "more of fields that have not begun") }
+        guard var block else { return goAway(.protocolError, "CONTINUATION without HEADERS") }
         self.block = nil
         block.frames += 1
         // Fields count for more than their octets here do.
         guard block.frames <= Self.continuationsMax,
             block.bytes.readableBytes + payload.readableBytes <= decoder.maxHeaderListSize
-        else { return goAway(.enhanceYourCalm, "fields in many pieces") }
+        else { return goAway(.enhanceYourCalm, "too many CONTINUATION frames") }
         block.bytes.writeImmutableBuffer(payload)
         guard head.has(FrameHead.endHeaders) else { return self.block = block }
         receive(&block.bytes, isLast: block.isLast, on: block.stream)
@@ -170,7 +172,7 @@ extension HTTP2Connection {
             lastStreamID = id
             opened(id, block, isLast: isLast)
         } else {
-            goAway(.protocolError, "a stream that is not the other side's to open")
+            goAway(.protocolError, "invalid ID for a new stream")
         }
     }
 
@@ -183,9 +185,9 @@ extension HTTP2Connection {
             last = block
             return block
         } catch is NIOHPACKErrors.MaxHeaderListSizeViolation {
-            goAway(.enhanceYourCalm, "more than \(decoder.maxHeaderListSize) bytes of fields")
+            goAway(.enhanceYourCalm, "more than \(decoder.maxHeaderListSize) bytes of headers")
         } catch {
-            goAway(.compressionError, "fields that are no HPACK")
+            goAway(.compressionError, "invalid HPACK header block")
         }
         return nil
     }
@@ -197,14 +199,14 @@ extension HTTP2Connection {
             return goAway(.frameSizeError, "RST_STREAM of \(head.length) bytes")
         }
         guard head.stream != 0, head.stream <= lastStreamID else {
-            return goAway(.protocolError, "the end of a stream that has not begun")
+            return goAway(.protocolError, "RST_STREAM on an idle stream")
         }
         if let stream = streams[head.stream] { close(stream, HTTP2Code(number: code)) }
         receivedReset()
     }
 
     private func receiveSettings(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.stream == 0 else { return goAway(.protocolError, "settings of a stream") }
+        guard head.stream == 0 else { return goAway(.protocolError, "SETTINGS on a stream other than 0") }
         let isAnswer = head.has(FrameHead.ack)
         guard isAnswer ? head.length == 0 : head.length % 6 == 0 else {
             return goAway(.frameSizeError, "SETTINGS of \(head.length) bytes")
@@ -230,13 +232,13 @@ extension HTTP2Connection {
         switch name {
         case .headerTableSize: owesTableSize = owesTableSize || value < HPACKDecoder.maxDynamicTableSize
         case .enablePush where value > 1, .maxFrameSize where value < Self.frameBytesMax || value > 0xff_ffff:
-            goAway(.protocolError, "a setting of \(value)")
+            goAway(.protocolError, "invalid setting value \(value)")
         case .maxConcurrentStreams:
             streamsMax = value
             openMore()
         case .initialWindowSize:
             guard value <= Self.windowMax else {
-                goAway(.flowControlError, "a window of \(value)")
+                goAway(.flowControlError, "invalid initial window size \(value)")
                 return false
             }
             firstWindow = value
@@ -246,7 +248,7 @@ extension HTTP2Connection {
     }
 
     private func receivePing(_ head: FrameHead, _ payload: ByteBuffer) {
-        guard head.stream == 0 else { return goAway(.protocolError, "a ping of a stream") }
+        guard head.stream == 0 else { return goAway(.protocolError, "PING on a stream other than 0") }
         guard head.length == 8, let content = payload.getInteger(at: payload.readerIndex, as: UInt64.self) else {
             return goAway(.frameSizeError, "PING of \(head.length) bytes")
         }
@@ -257,7 +259,7 @@ extension HTTP2Connection {
     private func receiveGoAway(_ head: FrameHead, _ payload: ByteBuffer) {
         var rest = payload
         guard head.stream == 0, let (last, code) = rest.readMultipleIntegers(as: (UInt32, UInt32).self) else {
-            return goAway(.protocolError, "GOAWAY of a stream, or cut")
+            return goAway(.protocolError, "GOAWAY on a stream other than 0 or truncated")
         }
         received(.goAway)
         wentAway(HTTP2Code(number: code), String(buffer: rest))
@@ -272,13 +274,13 @@ extension HTTP2Connection {
         }
         let bytes = Int(more & 0x7fff_ffff)
         if head.stream == 0 {
-            guard bytes > 0 else { return goAway(.protocolError, "a window that grows by nothing") }
+            guard bytes > 0 else { return goAway(.protocolError, "WINDOW_UPDATE with an increment of 0") }
             sendWindow += bytes
-            guard sendWindow <= Self.windowMax else { return goAway(.flowControlError, "a window beyond bounds") }
+            guard sendWindow <= Self.windowMax else { return goAway(.flowControlError, "flow-control window overflow") }
         } else if let stream = streams[head.stream] {
             if bytes > 0 { widen(stream, by: bytes) } else { breakOff(stream.id, .protocolError) }
         } else if head.stream > lastStreamID {
-            return goAway(.protocolError, "a window of a stream that has not begun")
+            return goAway(.protocolError, "WINDOW_UPDATE on an idle stream")
         }
         takeTurns()
         received(.windowUpdate)
@@ -286,7 +288,7 @@ extension HTTP2Connection {
 
     private func widenAll(by bytes: Int) {
         guard !streams.values.contains(where: { $0.sendWindow + bytes > Self.windowMax }) else {
-            return goAway(.flowControlError, "a window beyond bounds")
+            return goAway(.flowControlError, "flow-control window overflow")
         }
         for stream in streams.values {
             stream.sendWindow += bytes

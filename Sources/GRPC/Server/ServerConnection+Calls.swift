@@ -47,7 +47,7 @@ extension ServerConnection {
 
     private static let deadlineExceeded = GRPCStatus(.deadlineExceeded, "context deadline exceeded")
     private static let outOfMemory = GRPCStatus(
-        .resourceExhausted, "etcdserver: memory for requests and answers in flight is used up")
+        .resourceExhausted, "etcdserver: the memory limit for in-flight requests and responses was reached")
 
     private func begin(_ stream: ServerStream, _ fields: RequestFields, _ headers: HPACKHeaders) {
         guard let method = fields.handler ?? server.routes.method(fields.path) else {

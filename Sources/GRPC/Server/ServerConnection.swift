@@ -175,7 +175,7 @@ final class ServerConnection: HTTP2Connection {
         }
         guard let request = fields.request, !isLast || (request.bodyLength ?? 0) == 0 else {
             writeReset(id, .protocolError)
-            return spend("too many requests that are none")
+            return spend("too many malformed requests")
         }
         begin(request, fields.fields, isEnd: isLast, id: id)
     }

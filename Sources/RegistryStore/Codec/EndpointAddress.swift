@@ -14,7 +14,7 @@ package enum EndpointAddress: Equatable, Sendable {
         if let mark = value.firstRange(of: "://") {
             let scheme = value[..<mark.lowerBound]
             guard Self.isScheme(scheme) else {
-                self = .unusable(reason: "\"\(scheme)\" is no URL scheme")
+                self = .unusable(reason: "\"\(scheme)\" is not a valid URL scheme")
                 return
             }
             authority = value[mark.upperBound...]
@@ -33,7 +33,7 @@ package enum EndpointAddress: Equatable, Sendable {
             guard let end = authority.firstIndex(of: "]") else { return .unusable(reason: "\"[\" without \"]\"") }
             let inner = authority[authority.index(after: authority.startIndex)..<end]
             guard inner.contains(":"), address(inner) != nil else {
-                return .unusable(reason: "\"\(inner)\" is no IPv6 address")
+                return .unusable(reason: "\"\(inner)\" is not a valid IPv6 address")
             }
             return with(host: inner, port: authority[authority.index(after: end)...], defaultPort: defaultPort)
         }
@@ -54,7 +54,7 @@ package enum EndpointAddress: Equatable, Sendable {
             let digits = port.dropFirst()
             guard port.first == ":", !digits.isEmpty, digits.utf8.allSatisfy(isDigit), let parsed = Int(digits),
                 parsed <= 65_535
-            else { return .unusable(reason: "\"\(digits)\" is no port from 0 to 65535") }
+            else { return .unusable(reason: "\"\(digits)\" is not a valid port (0 to 65535)") }
             number = parsed
         }
         if host.isEmpty { return .unusable(reason: "no host before the port") }
@@ -77,10 +77,10 @@ package enum EndpointAddress: Equatable, Sendable {
         let name = text.hasSuffix(".") ? text.dropLast() : text
         let labels = name.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         guard name.utf8.count <= 253, labels.allSatisfy({ (1...63).contains($0.count) }) else {
-            return "a host name has labels of 1 to 63 octets, 253 in all"
+            return "a host name must be at most 253 bytes long, with labels of 1 to 63 bytes"
         }
         guard labels.allSatisfy({ $0.allSatisfy(isHostOctet) }) else {
-            return "a host name has letters, digits, \"-\" and \"_\" only"
+            return "a host name can contain only letters, digits, \"-\" and \"_\""
         }
         guard let last = labels.last, !last.allSatisfy(isDigit) else {
             return "\"\(text)\" is neither an IPv4 address nor a host name"

@@ -55,7 +55,7 @@ extension StoreCore {
     {
         guard let holder = index.find(id: id), holder.key != key else { return nil }
         guard holder.derivedIdentity == nil else {
-            throw .invalid(field: "id", value: String(id.prefix(64)), expected: "an id that no etcd key has")
+            throw .invalid(field: "id", value: String(id.prefix(64)), expected: "an ID that is not used by an etcd key")
         }
         return holder
     }

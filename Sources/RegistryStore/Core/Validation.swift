@@ -15,7 +15,9 @@ enum Validation {
         guard !instance.service.isEmpty else { throw .invalid(field: "service", value: "", expected: "a name") }
         guard !instance.id.isEmpty else { throw .invalid(field: "id", value: "", expected: "an id") }
         guard !KeyID.isLong(instance.id) else {
-            throw .invalid(field: "id", value: String(instance.id.prefix(64)), expected: "an id that is not a key's")
+            throw .invalid(
+                field: "id", value: String(instance.id.prefix(64)), expected: "an ID that is not reserved for etcd keys"
+            )
         }
         try checkNoZero("service", instance.service)
         try bound("tags", instance.tags.count, limits.maxTags)
@@ -40,7 +42,7 @@ enum Validation {
     /// Zero octets part the fields of index keys, so names may not hold one.
     private static func checkNoZero(_ field: String, _ text: String) throws(RegistryError) {
         guard !text.utf8.contains(0) else {
-            throw .invalid(field: field, value: "\\0", expected: "a name without zero octets")
+            throw .invalid(field: field, value: "\\0", expected: "a name without NUL bytes")
         }
     }
 

@@ -27,10 +27,10 @@ package struct ValueReader: Sendable {
             registration.instance = nil
         }
         guard registration.instance != nil || layout.hasOwnerName(key) else {
-            return Self.opaque(bytes, because: "the key is no domain name")
+            return Self.opaque(bytes, because: "the key is not a valid domain name")
         }
         guard registration.instance != nil || registration.host != .none || !registration.text.isEmpty else {
-            return Self.opaque(bytes, because: "neither host nor text")
+            return Self.opaque(bytes, because: "the value has neither a host nor a text field")
         }
         return StoreCore.Draft(content: .service(registration), storedValue: bytes)
     }

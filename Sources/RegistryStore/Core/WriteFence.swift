@@ -15,7 +15,7 @@ extension StoreCore {
         let seconds = fence.offsetMilliseconds.magnitude / 1000
         let side = fence.offsetMilliseconds > 0 ? "behind" : "ahead of"
         throw .unavailable(
-            reason: "this node's clock is \(seconds) s \(side) the cluster's; writes are refused until it is set right",
+            reason: "this node's clock is \(seconds) s \(side) the cluster's; writes are refused until it is corrected",
             retryAfterSeconds: 5)
     }
 }

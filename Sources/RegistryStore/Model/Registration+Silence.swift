@@ -1,7 +1,7 @@
 extension Registration {
     /// Why the DNS is silent about it; nil when it answers.
     package var silence: String? {
-        if let instance, !instance.isAnswering { return "status is \(instance.status), only UP is answered" }
+        if let instance, !instance.isAnswering { return "status is \(instance.status), and only UP instances resolve" }
         guard host == .none, text.isEmpty else { return nil }
         let endpoint = instance?.endpoint ?? ""
         if case .unusable(let reason) = EndpointAddress(
