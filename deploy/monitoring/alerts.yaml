@@ -1,5 +1,5 @@
-# Alerts for regdns: `rule_files: [alerts.yaml]` in prometheus.yml. `critical` is worth waking somebody, `warning` can
-# wait until morning. What each means and what to do: docs/guides/monitoring.md, at the heading that `runbook` names.
+# Prometheus alerting rules for regdns. Add `rule_files: [alerts.yaml]` to prometheus.yml.
+# Page on `critical`; `warning` can wait for working hours. Each `runbook` annotation links to what to do.
 groups:
   - name: regdns
     rules:
@@ -8,8 +8,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: regdns at {{ $labels.instance }} is gone or hangs
-          description: It has not answered /metrics for two minutes. Restart it, and keep its log.
+          summary: regdns on {{ $labels.instance }} is down
+          description: Prometheus has been unable to scrape the node for two minutes. Save its log and restart it.
           runbook: docs/guides/monitoring.md#regdnsdown
 
       - alert: RegdnsNotReady
@@ -17,8 +17,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: regdns at {{ $labels.instance }} is not ready
-          description: It runs and should get no traffic. /readyz of the node gives the reasons.
+          summary: regdns on {{ $labels.instance }} is not ready
+          description: The node is running but should not receive traffic. Its /readyz endpoint lists the reasons.
           runbook: docs/guides/monitoring.md#regdnsnotready
 
       - alert: RegdnsServfail
@@ -28,8 +28,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: regdns at {{ $labels.instance }} answers {{ $value | humanize }} questions a second with SERVFAIL
-          description: More than one in twenty questions that it should answer itself fails.
+          summary: regdns on {{ $labels.instance }} returns SERVFAIL for {{ $value | humanize }} queries/s
+          description: More than 5% of the queries that the node resolves itself are failing.
           runbook: docs/guides/monitoring.md#regdnsservfail
 
       - alert: RegdnsDataFailing
@@ -37,8 +37,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The disk of regdns at {{ $labels.instance }} takes no writes
-          description: Registrations are refused, heartbeats and the DNS go on. Look at the disk of --data-dir.
+          summary: regdns on {{ $labels.instance }} cannot write to its data directory
+          description: Writes are refused; heartbeats and DNS still work. Check the disk that holds --data-dir.
           runbook: docs/guides/monitoring.md#regdnsdatafailing
 
       - alert: RegdnsStoreStale
@@ -46,8 +46,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: regdns at {{ $labels.instance }} has lost its store {{ $value | humanizeDuration }} ago
-          description: The DNS answers from the last copy, writes fail. Look at the etcd cluster or Redis of --store.
+          summary: regdns on {{ $labels.instance }} lost its store {{ $value | humanizeDuration }} ago
+          description: DNS is served from the last known state and writes fail. Check the etcd or Redis store.
           runbook: docs/guides/monitoring.md#regdnsstorestale
 
       - alert: RegdnsLeasesEnd
@@ -56,8 +56,8 @@ groups:
             and increase(regdns_registry_expirations_total[5m]) > 0.2 * max_over_time(regdns_registry_leases[10m])
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanize }} registrations of regdns at {{ $labels.instance }} have ended within 5 minutes"
-          description: A fifth of all leases ran out without a heartbeat. Services are down, or cannot reach regdns.
+          summary: "{{ $value | humanize }} entries expired on {{ $labels.instance }} in 5 minutes"
+          description: More than 20% of all leases expired. Services are down or cannot reach regdns.
           runbook: docs/guides/monitoring.md#regdnsleasesend
 
       - alert: RegdnsClock
@@ -65,8 +65,8 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: The clock of regdns at {{ $labels.instance }} is {{ $value | humanizeDuration }} off
-          description: From 5 seconds on the node refuses writes. Look at its time service.
+          summary: The clock on {{ $labels.instance }} is off by {{ $value | humanizeDuration }}
+          description: The node refuses writes when its clock skew exceeds 5 seconds. Check time synchronization.
           runbook: docs/guides/monitoring.md#regdnsclock
 
       - alert: RegdnsMembersLost
@@ -76,24 +76,24 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: regdns at {{ $labels.instance }} misses {{ $value }} members of its cluster
-          description: They died or cannot be reached, and have not come back. `regdns members` names them.
+          summary: regdns on {{ $labels.instance }} has lost {{ $value }} cluster members
+          description: The members failed or are unreachable and have not returned. Run `regdns members`.
           runbook: docs/guides/monitoring.md#regdnsmemberslost
 
       - alert: RegdnsGossipKeys
         expr: sum by (job, instance) (increase(regdns_gossip_decrypt_failures_total[10m])) > 2
         labels: {severity: warning}
         annotations:
-          summary: regdns at {{ $labels.instance }} cannot read gossip
-          description: Somebody gossips with a key that this node does not have, or without one.
+          summary: regdns on {{ $labels.instance }} cannot decrypt gossip
+          description: Another node uses a different gossip key or none. The log has its address.
           runbook: docs/guides/monitoring.md#regdnsgossipkeys
 
       - alert: RegdnsDiverged
         expr: increase(regdns_replication_divergence_total[1h]) > 2
         labels: {severity: warning}
         annotations:
-          summary: The registry of regdns at {{ $labels.instance }} keeps differing from the others'
-          description: Each difference is mended, but there should be none. Keep the logs of the nodes.
+          summary: The registry on {{ $labels.instance }} repeatedly diverges from its peers
+          description: Each divergence is repaired, but none should occur. Save the logs and report a bug.
           runbook: docs/guides/monitoring.md#regdnsdiverged
 
       - alert: RegdnsForwardersFail
@@ -103,8 +103,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The forwarders of regdns at {{ $labels.instance }} do not answer
-          description: More than half of the queries to them fail. Names of others are answered late or not at all.
+          summary: The upstream DNS servers of {{ $labels.instance }} are not responding
+          description: More than half of the upstream queries fail. External names resolve slowly or not at all.
           runbook: docs/guides/monitoring.md#regdnsforwardersfail
 
       - alert: RegdnsSourceLost
@@ -112,16 +112,16 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: regdns at {{ $labels.instance }} cannot follow {{ $labels.source }}
-          description: What the source brought stays as it was; what changes there is not seen.
+          summary: regdns on {{ $labels.instance }} is disconnected from {{ $labels.source }}
+          description: Instances from this source stay registered, but changes are not picked up.
           runbook: docs/guides/monitoring.md#regdnssourcelost
 
       - alert: RegdnsCertificateEnds
         expr: regdns_tls_certificate_end_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}
         annotations:
-          summary: The certificate of regdns at {{ $labels.instance }} ends in {{ $value | humanizeDuration }}
-          description: Then clients refuse the HTTP and the etcd port. Files that are replaced are read by themselves.
+          summary: The TLS certificate on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+          description: Replace the certificate and key files. regdns reloads them automatically.
           runbook: docs/guides/monitoring.md#regdnscertificateends
 
       - alert: RegdnsDropping
@@ -132,8 +132,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: regdns at {{ $labels.instance }} leaves work undone, as its queues are full
-          description: The panel "Refused and dropped" of the dashboard says which.
+          summary: regdns on {{ $labels.instance }} is dropping work because a queue is full
+          description: The "Rejected and dropped" panel of the Grafana dashboard shows which queue.
           runbook: docs/guides/monitoring.md#regdnsdropping
 
       - alert: RegdnsSlow
@@ -143,6 +143,6 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: regdns at {{ $labels.instance }} takes {{ $value | humanizeDuration }} for its own names
-          description: One answer in a hundred takes longer than that; it should be far below a millisecond.
+          summary: p99 DNS latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}
+          description: Local names normally resolve in well under a millisecond. Check CPU and memory pressure.
           runbook: docs/guides/monitoring.md#regdnsslow
