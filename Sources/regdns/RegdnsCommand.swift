@@ -86,7 +86,7 @@ enum Main {
     private static func finish(_ error: any Error, _ arguments: [String]) -> Int32 {
         let text = RegdnsCommand.fullMessage(for: error)
         if RegdnsCommand.exitCode(for: error).isSuccess {
-            StandardStreams.print(text)
+            StandardStreams.print(SettingsHelp.summary(for: arguments) ?? text)
             return ExitStatus.done.rawValue
         }
         let verb = arguments.first { !$0.hasPrefix("-") } ?? ""

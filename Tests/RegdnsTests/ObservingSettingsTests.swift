@@ -20,7 +20,7 @@ import Testing
     }
 
     private func choice(_ environment: [String: String], _ flags: [String: [String]] = [:]) throws -> TraceChoice? {
-        try TraceChoice(SettingValues(flags: flags, environment: environment))
+        try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host").traces
     }
 
     @Test("OpenTelemetry's variables set up traces, and flags win over them")

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import Memberlist
 import NIOPosix
+import TextFiles
 
 /// Where a node's keys come from. All that are given are taken, in this order; the first one seals.
 package struct KeySettings: Sendable {
@@ -45,9 +46,9 @@ package struct KeySettings: Sendable {
 
     private static func read(_ path: String) throws(KeyMaterialError) -> Data {
         do {
-            return try Data(contentsOf: URL(filePath: path))
+            return try Data(TextFile.utf8(path, maxBytes: 65_536, invalidBytes: .keep))
         } catch {
-            throw .unreadable(path: path, reason: "\(error)")
+            throw .unreadable(path: path, reason: "the file \(error.why)")
         }
     }
 

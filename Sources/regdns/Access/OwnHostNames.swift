@@ -44,6 +44,6 @@ enum OwnHostNames {
 
     /// A file that is missing or unreadable contributes no names.
     private static func text(of path: String) -> String {
-        String(decoding: (try? TextFile.read(path, maxBytes: maxFileBytes)) ?? [], as: UTF8.self)
+        (try? TextFile.text(path, maxBytes: maxFileBytes, invalidBytes: .keep)) ?? ""
     }
 }

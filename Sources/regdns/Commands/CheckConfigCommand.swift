@@ -1,25 +1,33 @@
 import ArgumentParser
+import FoundationEssentials
 
 /// `regdns check-config`: reads everything as `serve` would, and says what would be used and from where.
 struct CheckConfigCommand: AsyncParsableCommand {
+    static let examples = (
+        check: "regdns check-config --config /etc/regdns/regdns.yaml",
+        template: "regdns check-config --template > regdns.yaml"
+    )
+
     static let configuration = CommandConfiguration(
         commandName: "check-config",
-        abstract: "Read settings and files as 'serve' would, and print what would be used.",
-        discussion: SettingsHelp.precedence)
+        abstract: "Validate the configuration and print the effective settings.",
+        discussion: CommandHelp.discussion(
+            "Reads the same flags, variables and files as 'regdns serve', without starting a server. Exits with "
+                + "status 2 if any of them is invalid.\n\n" + SettingsHelp.precedence,
+            examples: examples.check, examples.template))
 
     @OptionGroup var options: SettingOptions
 
-    @Option(help: ArgumentHelp("Form of the output.", valueName: "table|json"))
+    @Option(help: ArgumentHelp("Output format.", valueName: "table|json"))
     var output: OutputFormat?
 
-    @Flag(help: "Print a settings file that explains every setting, and read nothing.")
+    @Flag(help: "Print a commented configuration file and exit.")
     var template = false
 
     func run() async throws {
         if template { return StandardStreams.print(SettingTemplate.text) }
         let (values, settings) = try await ServeSettings.load(options)
-        var complaints = try ZoneFiles.check(settings.zones).map(\.line)
-        if let path = settings.catalogFiles { complaints += try CatalogFolder.check(path) }
+        let complaints = try Self.checkFiles(settings, values)
         let notes = try await settings.gossip?.keys.fingerprints() ?? [:]
         let rows = SettingTable.all.map { spec -> SettingReport.Row in
             SettingReport.row(spec, entry: values.entry(spec.name), node: settings.node, note: notes[spec.name])
@@ -29,11 +37,39 @@ struct CheckConfigCommand: AsyncParsableCommand {
         }
         if let key = settings.unreadSettings {
             let key = String(decoding: key, as: UTF8.self)
-            StandardStreams.complain("regdns: warning: the store does not answer; what \(key) says there would win")
+            StandardStreams.complain(
+                "regdns: warning: the store is unreachable; settings in \(key) would override those shown")
         }
         switch output ?? .forThisTerminal {
         case .table: StandardStreams.print(SettingReport.table(rows))
         case .json: StandardStreams.print(SettingReport.json(rows))
         }
+    }
+
+    /// Reads the files that `serve` reads after loading its settings, with the same code, and returns warnings.
+    /// Secrets, certificates, users and kubeconfig files have already been read as part of the settings.
+    private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
+        var warnings = try ZoneFiles.check(settings.zones).map(\.line)
+        if let path = settings.catalogFiles { warnings += try CatalogFolder.check(path) }
+        if let ssdp = settings.ssdp { _ = try SSDPList(file: ssdp.urns, registry: nil) }
+        let upstreamWarnings = try ForwardingSource.check(settings)
+        // The machine's own resolv.conf is not part of the configuration that is being checked.
+        if values.entry(ForwardSettings.forward.spec.name) != nil { warnings += upstreamWarnings }
+        if settings.queryLog != nil, let path = settings.queryLogFile {
+            warnings += outputWarnings(path, values.place(OperationSettings.queryLogFile.spec.name))
+        }
+        if case .file(let path) = settings.dnstap {
+            warnings += outputWarnings(path, values.place(OperationSettings.dnstap.spec.name))
+        }
+        return warnings
+    }
+
+    /// Not an error, because the service may run as another user, and systemd creates its log directory at startup.
+    private static func outputWarnings(_ path: String, _ place: String) -> [String] {
+        let files = FileManager.default
+        let directory = URL(filePath: path).deletingLastPathComponent().path(percentEncoded: false)
+        guard !files.isWritableFile(atPath: files.fileExists(atPath: path) ? path : directory) else { return [] }
+        let why = files.fileExists(atPath: directory) ? "this user cannot write it" : "its directory does not exist"
+        return ["\(place) \(path): \(why), so 'regdns serve' would fail to start"]
     }
 }

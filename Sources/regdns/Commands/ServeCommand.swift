@@ -3,10 +3,15 @@ import UnixSignals
 
 /// `regdns serve`: runs the server.
 struct ServeCommand: AsyncParsableCommand {
+    static let examples = (
+        standalone: "regdns serve --domain home.arpa --data-dir ./data --forward 9.9.9.9",
+        cluster: "regdns serve --gossip 10.0.0.2:7946 --join 10.0.0.1:7946 --data-dir ./data"
+    )
+
     static let configuration = CommandConfiguration(
         commandName: "serve",
-        abstract: "Run the server.",
-        discussion: SettingsHelp.precedence)
+        abstract: "Run the service registry and its DNS server.",
+        discussion: CommandHelp.discussion(SettingsHelp.precedence, examples: examples.standalone, examples.cluster))
 
     @OptionGroup var options: SettingOptions
 
@@ -28,16 +33,4 @@ struct ServeCommand: AsyncParsableCommand {
         }
         try await composition.run()
     }
-}
-
-/// Help text that the verbs with settings share.
-enum SettingsHelp {
-    static let precedence = """
-        Every setting is a flag, a variable (REGDNS_ and the flag in capitals, - as _), or a key of the settings file.
-        Precedence: flag, REGDNS_ variable, variables of Amalgam8 (A8_*) and SkyDNS (SKYDNS_*, ETCD_*), file, default.
-        With --store etcd the settings that SkyDNS keeps there for all nodes (/<path-prefix>/config) win over all.
-        Those called reloadable change at SIGHUP, when the file has changed; all others wait for a restart.
-        Lists are repeated or comma separated. Durations are written 30s, 1m30s, 500ms or 2h.
-        A lease is how long a registration lives without renewal, a TTL how long an answer may be cached.
-        """
 }

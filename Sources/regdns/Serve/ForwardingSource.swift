@@ -96,6 +96,17 @@ final class ForwardingSource: Service {
         if isNew { tell(upstreams, leftOut: wanted.servers.filter { !upstreams.servers.contains($0) }, file) }
     }
 
+    /// Reads the resolv.conf file as the server does, and returns warnings about it.
+    static func check(_ settings: ServeSettings) throws(UserError) -> [String] {
+        guard case .file(let path) = settings.forward, let file = try named(by: settings)?.1 else { return [] }
+        var warnings = file.ignored.map { "\(path):\($0.line): line is ignored: \($0.reason)" }
+        if file.nameservers.isEmpty {
+            warnings.append(
+                "--forward \(path): " + (FileTrace(path) == nil ? "does not exist" : "lists no name servers"))
+        }
+        return warnings
+    }
+
     /// Everybody whom the settings name, and the file that they stand in; nil when nothing is forwarded.
     private static func named(by settings: ServeSettings) throws(UserError) -> (Upstreams, ResolvConf?)? {
         let policy = settings.forwardPolicy.flatMap(ForwardPolicy.init)
@@ -111,7 +122,7 @@ final class ForwardingSource: Service {
 
     private static func text(of path: String) throws(UserError) -> String {
         do {
-            return String(decoding: try TextFile.read(path, maxBytes: fileMax), as: UTF8.self)
+            return try TextFile.text(path, maxBytes: fileMax, invalidBytes: .keep)
         } catch {
             guard FileTrace(path) != nil else { return "" }
             throw UserError(

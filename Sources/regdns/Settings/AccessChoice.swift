@@ -41,7 +41,7 @@ struct AccessChoice: Sendable {
     static func operatorToken(_ file: SecretFile) throws(UserError) -> SecretOctets {
         let token = try file.read()
         guard token.allSatisfy({ (0x21...0x7e).contains($0) }) else {
-            throw file.error("holds what cannot stand in a header")
+            throw file.error("contains a space, a line break or a character that is not printable ASCII")
         }
         return SecretOctets(token)
     }
@@ -68,7 +68,7 @@ struct AccessChoice: Sendable {
         if let place = modes.firstIndex(of: "trusted"), place < modes.count - 1 {
             let others = modes[(place + 1)...].joined(separator: ", ")
             lines.append(
-                "\(values.place("auth")): trusted takes every token, so that \(others) behind it are never asked")
+                "\(values.place("auth")): trusted accepts every token, so \(others) is never tried; put trusted last")
         }
         return lines
     }
@@ -78,11 +78,11 @@ struct AccessChoice: Sendable {
         let modes = values.list(AccessSettings.auth)
         let isTrusting = modes.contains("trusted")
         guard isTrusting || modes.contains("none") else { return [] }
-        let what = isTrusting ? "believes every token" : "asks nobody who they are"
+        let what = isTrusting ? "accepts any token" : "has no authentication"
         return doors.flatMap { name, endpoints in
             endpoints.filter { !$0.isLoopback }.map { endpoint in
-                "\(values.place(name)) \(endpoint) \(what): whoever reaches it can change and delete "
-                    + "every registration; listen on 127.0.0.1, or have a firewall keep strangers out"
+                "\(values.place(name)) \(endpoint) \(what): anyone who can connect can change or delete "
+                    + "any registration; use --auth jwt, listen on 127.0.0.1, or restrict access with a firewall"
             }
         }
     }
@@ -96,8 +96,8 @@ struct AccessChoice: Sendable {
         else { return }
         throw UserError(
             what: values.place("http") + " \(open)",
-            why: "others could change registrations there, for --auth is none",
-            remedy: "listen on 127.0.0.1, or add --insecure to allow it")
+            why: "with --auth none, anyone on the network could change registrations",
+            remedy: "use --auth jwt, listen on 127.0.0.1, or add --insecure to allow this")
     }
 }
 
@@ -107,11 +107,20 @@ struct UsersPlace: Sendable {
 
     private static let bytesMax = 16 << 20
 
+    /// The text of the file. Only comments may be in another encoding: a name with a replaced byte would never match.
+    private func text() throws(TextFile.ReadError) -> String {
+        let bytes = try TextFile.utf8(file.path, maxBytes: Self.bytesMax, invalidBytes: .keep)
+        let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
+            line.first { $0 > UInt8(ascii: " ") } == UInt8(ascii: "#") ? [] : Array(line)
+        }
+        return String(decoding: try TextDecoder.decode(Array(lines.joined(separator: [0x0a]))), as: UTF8.self)
+    }
+
     /// The users as they are now.
     func read() throws(UserError) -> UserFile {
         let why: String
         do {
-            return try UserFile(String(decoding: TextFile.read(file.path, maxBytes: Self.bytesMax), as: UTF8.self))
+            return try UserFile(text())
         } catch let error as UserFile.Fault {
             why = "line \(error.line): \(error.why)"
         } catch {
@@ -119,7 +128,7 @@ struct UsersPlace: Sendable {
         }
         throw UserError(
             what: "\(file.place) \(file.path)", why: why,
-            remedy: "name a file with a user in each line, as 'regdns keygen user' writes them")
+            remedy: "specify a file with one user per line, as written by 'regdns keygen user'")
     }
 }
 
@@ -141,7 +150,7 @@ struct TokenFiles: Sendable {
             issuer: values.value(AccessSettings.jwtIssuer), audiences: values.list(AccessSettings.jwtAudience))
         guard secret != nil || keys != nil else {
             throw UserError(
-                what: values.place("auth") + " jwt", why: "there is no key that tokens could be checked with",
+                what: values.place("auth") + " jwt", why: "no key is configured to verify tokens",
                 remedy: "add --jwt-secret-file or --jwt-key-file")
         }
         _ = try read()
@@ -157,14 +166,14 @@ struct TokenFiles: Sendable {
         let expected: String
         let why: String
         do {
-            return try TokenKeys(file: TextFile.read(file.path, maxBytes: bytesMax))
+            return try TokenKeys(file: TextFile.utf8(file.path, maxBytes: bytesMax, invalidBytes: .keep))
         } catch let error as TokenKeyError {
             (why, expected) = (error.why, error.expected)
         } catch {
             (why, expected) = (
-                (error as? TextFile.ReadError)?.why ?? "cannot be read", "a file that this user may read"
+                (error as? TextFile.ReadError)?.why ?? "cannot be read", "a readable PEM or JWKS file"
             )
         }
-        throw UserError(what: "\(file.place) \(file.path)", why: why, remedy: "expected: \(expected)")
+        throw UserError(what: "\(file.place) \(file.path)", why: why, remedy: "expected \(expected)")
     }
 }

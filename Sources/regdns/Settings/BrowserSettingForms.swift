@@ -3,7 +3,7 @@ import HTTPServer
 extension ValueForm where Value == CORSPolicy.Entry {
     /// A value of `--cors`.
     static let corsOrigin = ValueForm(
-        noun: "an origin", example: "SCHEME://HOST[:PORT] like https://app.example.com, or * for every origin"
+        noun: "an origin", example: "SCHEME://HOST[:PORT] such as https://app.example.com, or * for every origin"
     ) { text in
         if text == "*" { return .everyOrigin }
         guard !text.contains("*") else { return nil }
@@ -14,7 +14,7 @@ extension ValueForm where Value == CORSPolicy.Entry {
 extension ValueForm where Value == String {
     /// A value of `--allowed-hosts`.
     static let hostPattern = ValueForm(
-        noun: "a host name", example: "a name without a port like registry.example.com, *.example.com, or *"
+        noun: "a host name", example: "a name without a port, such as registry.example.com, *.example.com, or *"
     ) { text in
         if text == "*" { return text }
         let name = text.trimmingPrefix("*.")

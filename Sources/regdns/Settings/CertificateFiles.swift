@@ -44,12 +44,12 @@ struct CertificateFiles: Sendable {
         self.key = key
         if let certificate, key == nil {
             throw UserError(
-                what: "\(certificate.place) \(certificate.path)", why: "its key is not given",
+                what: "\(certificate.place) \(certificate.path)", why: "the certificate has no private key",
                 remedy: "add \(flags.key)")
         }
         if let key, certificate == nil {
             throw UserError(
-                what: "\(key.place) \(key.path)", why: "the certificate that it is the key of is not given",
+                what: "\(key.place) \(key.path)", why: "the private key has no certificate",
                 remedy: "add \(flags.certificate)")
         }
     }
@@ -67,10 +67,11 @@ struct CertificateFiles: Sendable {
     private static func read(_ file: File?, _ followed: inout FollowedFiles) throws(UserError) -> [UInt8]? {
         guard let file else { return nil }
         do {
-            return try followed.read(file.path, maxBytes: bytesMax)
+            // Text around the PEM blocks, such as a subject name, may be in any encoding.
+            return try TextDecoder.decode(followed.read(file.path, maxBytes: bytesMax), invalidBytes: .keep)
         } catch {
             throw UserError(
-                what: "\(file.place) \(file.path)", why: error.why, remedy: "name a PEM file that this user may read")
+                what: "\(file.place) \(file.path)", why: error.why, remedy: "specify a readable PEM file")
         }
     }
 
@@ -94,6 +95,6 @@ struct CertificateFiles: Sendable {
             case .key: key
             }
         return UserError(
-            what: file.map { "\($0.place) \($0.path)" } ?? "TLS", why: error.why, remedy: "expected: \(error.expected)")
+            what: file.map { "\($0.place) \($0.path)" } ?? "TLS", why: error.why, remedy: "expected \(error.expected)")
     }
 }

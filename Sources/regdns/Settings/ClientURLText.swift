@@ -4,7 +4,7 @@ import FoundationEssentials
 extension ValueForm where Value == String {
     /// A URL that leads clients to a port of ours, as `scheme://host:port`; `http` where none is written.
     static let clientURL = ValueForm(
-        noun: "a URL that clients can call", example: "http://HOST:PORT like http://10.0.0.1:2379"
+        noun: "a URL that clients can connect to", example: "http://HOST:PORT such as http://10.0.0.1:2379"
     ) { text in
         guard let parts = URLComponents(string: text.contains("://") ? text : "http://" + text),
             let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme), parts.user == nil,

@@ -5,55 +5,62 @@ enum ClusterSettings: SettingSection {
 
     static let gossip = Setting(
         "gossip", "IP:PORT", .gossip, default: "off", variables: Amalgam8Cluster.gossip,
-        help: "Gossip with the other nodes, UDP and TCP (7946 is the usual port).")
+        help: "Listen address for cluster gossip over UDP and TCP, usually on port 7946. Enables clustering.")
     static let advertise = Setting(
-        "advertise", "IP:PORT", .endpoint, note: "where --gossip listens",
-        help: "Gossip address told to others; port 0 is that of --gossip.")
-    static let join = Setting("join", "HOST:PORT", .seed, list: true, help: "Members to join.")
+        "advertise", "IP:PORT", .endpoint, note: "the --gossip address",
+        help: "Gossip address to advertise to other nodes. Port 0 means the port of --gossip.")
+    static let join = Setting(
+        "join", "HOST:PORT", .seed, list: true,
+        help: "Gossip address of a cluster member to join.")
     static let joinDNS = Setting(
-        "join-dns", "NAME", .seed, help: "Name with SRV records, or addresses, of members; asked again and again.")
+        "join-dns", "NAME", .seed,
+        help: "DNS name whose SRV or address records list the members to join. Resolved periodically.")
     static let joinDirectory = Setting(
         "join-dir", "DIR", .path, variables: Amalgam8Cluster.directory,
-        help: "Shared folder of member files, as in Amalgam8.")
+        help: "Shared directory in which members find each other, as in Amalgam8.")
     static let joinTimeout = Setting(
         "join-timeout", "DURATION", .duration, default: "10s",
         variables: [DropInVariable("A8_SYNC_TIMEOUT", lenient: true)],
-        help: "How long a new node looks for the others before it is ready without them.")
+        help: "How long a new node tries to join before it becomes ready on its own.")
     static let size = Setting(
         "cluster-size", "N", .integer(0...1_000), default: "0",
         reloadable: true, variables: [DropInVariable("A8_CLUSTER_SIZE", lenient: true)],
-        help: "Members that there should be, this one included; fewer are logged as an error.")
+        help: "Expected number of members, including this node. An error is logged when there are fewer.")
     static let clusterName = Setting(
         "cluster-name", "NAME", .text, default: "regdns",
-        help: "Goes into the keys that are made from a passphrase.")
+        help: "Cluster name, used to derive gossip keys from the passphrase.")
     static let minPeers = Setting(
         "min-peers", "N", .integer(0...1_000), default: "0",
-        help: "Other nodes of regdns that must be there before this one is ready.")
+        help: "Number of other regdns nodes that must have joined before this node is ready.")
     static let profile = Setting(
         "gossip-profile", "lan|wan|local|fast", .choice("lan", "wan", "local", "fast"), default: "lan",
-        help: "How fast failures are noticed.")
+        help: "Timing preset for failure detection.")
     static let dialect = Setting(
         "gossip-dialect", "plain|serf", .choice("plain", "serf"), default: "plain",
-        help: "Whose messages are spoken: memberlist's alone, or serf's agents' too.")
+        help: "Gossip protocol: plain for memberlist, or serf to also work with Serf agents.")
     static let allowSkew = Setting(
         "allow-skew", nil, .boolean, default: "false",
-        reloadable: true, help: "Take writes although this node's clock is over 5 s away from the others'.")
+        reloadable: true,
+        help: "Accept writes even if this node's clock differs from the cluster's by more than 5 seconds.")
     static let preservation = Setting(
         "preservation", "off|on", .boolean, default: "off",
-        reloadable: true, help: "Hold back the end of leases when too many are due at once.")
+        reloadable: true,
+        help: "Self-preservation: pause lease expiry when unusually many leases would expire together.")
 
     static let key = Setting(
         "gossip-key", "BASE64", .text, list: true, secret: true,
-        help: "Keys of 16, 24 or 32 octets; the first one encrypts, all decrypt.")
+        help: "Gossip encryption key of 16, 24 or 32 bytes. The first key encrypts; all keys decrypt.")
     static let keyFile = Setting(
-        "gossip-key-file", "FILE", .path, help: "File of such keys: one per line, or serf's keyring.")
+        "gossip-key-file", "FILE", .path,
+        help: "File with gossip encryption keys: one per line, or a Serf keyring.")
     static let passphraseFile = Setting(
         "passphrase-file", "FILE", .path,
         variables: [.secret(KeySettings.passphraseVariable)],
-        help: "File whose first line is the passphrase that keys are made from, which P2P_PSK may hold itself.")
+        help: "File whose first line is a passphrase from which gossip keys are derived. Alternatively, set "
+            + "P2P_PSK to the passphrase.")
     static let keyEpoch = Setting(
-        "gossip-epoch", "N", .integer(0...Int(UInt32.max)), note: "by the date",
-        help: "Number of the passphrase's key, where it does not follow from the date.")
+        "gossip-epoch", "N", .integer(0...Int(UInt32.max)), note: "derived from the date",
+        help: "Use this fixed epoch for the key derived from the passphrase, instead of a new one every 30 days.")
 
     /// Those without which the others say nothing.
     static let others = [
@@ -66,13 +73,13 @@ enum ClusterSettings: SettingSection {
 
 extension ValueForm where Value == ListenChoice {
     static let gossip = ValueForm(
-        noun: "an address to listen on", example: "IP:PORT like 10.0.0.1:7946 or 0.0.0.0:7946, or off",
+        noun: "a listen address", example: "IP:PORT such as 10.0.0.1:7946 or 0.0.0.0:7946, or off",
         read: ListenChoice.parse)
 }
 
 extension ValueForm where Value == Seed {
     static let seed = ValueForm(
-        noun: "a member's address", example: "HOST:PORT like node1.example:7946 or 10.0.0.1:7946"
+        noun: "a member address", example: "HOST:PORT such as node1.example:7946 or 10.0.0.1:7946"
     ) { text in
         do throws(Seed.Malformed) { return try Seed(text) } catch { return nil }
     }

@@ -17,11 +17,13 @@ struct DataSettings: Sendable {
         // One that is not there is made by the server.
         guard FileManager.default.fileExists(atPath: directory) else { return }
         guard FileManager.default.fileExists(atPath: directory + "/.") else {
-            throw UserError(what: place, why: "is no directory", remedy: "name a directory, or one that can be made")
+            throw UserError(
+                what: place, why: "is not a directory", remedy: "specify a directory; regdns creates it if needed")
         }
         guard FileManager.default.isWritableFile(atPath: directory) else {
             throw UserError(
-                what: place, why: "this user may not write in it", remedy: "change its owner or mode, or name another")
+                what: place, why: "is not writable by this user",
+                remedy: "change its owner or permissions, or choose another directory")
         }
     }
 
@@ -31,11 +33,11 @@ struct DataSettings: Sendable {
         let sync = StoreSettings.sync.spec.name
         let hasDirectory = values.value(StoreSettings.dataDirectory) != nil
         if hasDirectory, store.account.isExternal {
-            let why = "the store is \(store.account.name), which keeps the registrations"
+            let why = "the store is \(store.account.name), which persists the registry itself"
             return ["\(values.place(directory)) has no effect: \(why)"]
         }
         if !hasDirectory, values.value(StoreSettings.sync) == "always" {
-            return ["\(values.place(sync)) has no effect: nothing is kept; --data-dir says where"]
+            return ["\(values.place(sync)) has no effect: nothing is persisted without --data-dir"]
         }
         return []
     }

@@ -43,6 +43,6 @@ enum DnstapPlace: Hashable, Sendable, CustomStringConvertible {
 
 extension ValueForm where Value == DnstapPlace {
     static let dnstap = ValueForm(
-        noun: "a place for dnstap", example: "unix:/run/dnstap.sock, HOST:PORT, the path of a file, or off",
+        noun: "a dnstap destination", example: "unix:/run/dnstap.sock, HOST:PORT, the path of a file, or off",
         read: DnstapPlace.parse)
 }

@@ -24,14 +24,14 @@ struct EtcdCluster: Sendable {
         }
         guard !endpoints.isEmpty else {
             throw UserError(
-                what: values.place("store") + " etcd", why: "nobody says where the cluster is",
+                what: values.place("store") + " etcd", why: "the address of the etcd cluster is missing",
                 remedy: "add \(Self.addressExample)")
         }
         let tls = endpoints.contains(where: \.isSecure) ? try StoreTLS(files, protocols: ["h2"]) : nil
         if tls == nil, let file = files.first {
             throw UserError(
-                what: "\(file.place) \(file.path)", why: "no address of the store is https, nothing would be encrypted",
-                remedy: "write --store-address https://…, or leave it out")
+                what: "\(file.place) \(file.path)", why: "no store address uses https://, so TLS is off",
+                remedy: "use https:// in --store-address, or remove this setting")
         }
         self.endpoints = endpoints
         self.tls = tls
@@ -55,10 +55,10 @@ struct EtcdCluster: Sendable {
         }
         var idle: [(name: String, why: String)] = []
         for (setting, other, why) in [
-            (StoreSettings.user, StoreSettings.passwordFile, "there is no password for it"),
-            (StoreSettings.passwordFile, StoreSettings.user, "there is no user whose password it is"),
-            (StoreSettings.certificate, StoreSettings.key, "its key is not given"),
-            (StoreSettings.key, StoreSettings.certificate, "the certificate that it is the key of is not given"),
+            (StoreSettings.user, StoreSettings.passwordFile, "the user has no password"),
+            (StoreSettings.passwordFile, StoreSettings.user, "the password has no user name"),
+            (StoreSettings.certificate, StoreSettings.key, "the certificate has no private key"),
+            (StoreSettings.key, StoreSettings.certificate, "the private key has no certificate"),
         ] where isSpare(setting, without: other) {
             idle.append((setting.spec.name, why))
         }
@@ -69,7 +69,7 @@ struct EtcdCluster: Sendable {
         guard addresses.allSatisfy({ $0.hasPrefix("http://") || !wantsTLS && !$0.contains("://") }) else { return idle }
         for setting in files
         where values.isForeign(setting.spec) && !idle.contains(where: { $0.name == setting.spec.name }) {
-            idle.append((setting.spec.name, "no address of the store is https"))
+            idle.append((setting.spec.name, "no store address uses https://"))
         }
         return idle
     }
@@ -84,14 +84,14 @@ struct EtcdCluster: Sendable {
             (1...65_535).contains(parts.port ?? 2379), ["", "/"].contains(parts.path), parts.query == nil
         else {
             throw UserError(
-                what: values.place("store-address"), why: "one of its values is no address of an etcd member",
-                remedy: "write \(addressExample); the user is --store-user")
+                what: values.place("store-address"), why: "contains an invalid etcd URL",
+                remedy: "use \(addressExample), and put the user name in --store-user")
         }
         let scheme = parts.scheme?.lowercased()
         guard scheme == "http" || scheme == "https" else {
             throw UserError(
-                what: values.place("store-address"), why: "one of its values has no scheme that etcd speaks",
-                remedy: "write \(addressExample)")
+                what: values.place("store-address"), why: "an etcd URL must start with http:// or https://",
+                remedy: "use \(addressExample)")
         }
         return .init(host: host, port: parts.port ?? 2379, isSecure: scheme == "https")
     }
@@ -103,14 +103,14 @@ struct EtcdCluster: Sendable {
         guard let user else {
             guard values.value(StoreSettings.passwordFile) == nil else {
                 throw UserError(
-                    what: values.place("store-password-file"), why: "there is no user whose password it is",
+                    what: values.place("store-password-file"), why: "the password has no user name",
                     remedy: "add --store-user")
             }
             return nil
         }
         guard let password = try values.storePassword() else {
             throw UserError(
-                what: values.place("store-user") + " \(user)", why: "there is no password for it",
+                what: values.place("store-user") + " \(user)", why: "the user has no password",
                 remedy: "add --store-password-file")
         }
         return .init(user: user, password: password)

@@ -37,8 +37,8 @@ struct GossipChoice: Sendable {
         if store.account.isExternal {
             throw UserError(
                 what: values.place("gossip") + " \(endpoint)",
-                why: "the store is \(store.account.name), which the nodes share already",
-                remedy: "leave one of --gossip and --store out")
+                why: "the store is \(store.account.name), so the nodes already share their data",
+                remedy: "remove either --gossip or --store")
         }
         advertise = try Self.advertise(values)
         timing =
@@ -79,8 +79,9 @@ struct GossipChoice: Sendable {
         guard let endpoint = values.value(ClusterSettings.advertise) else { return nil }
         guard let address = GossipAddress(endpoint), address.ip.contains(where: { $0 != 0 }) else {
             throw UserError(
-                what: values.place("advertise") + " \(endpoint)", why: "nobody can reach that address",
-                remedy: "write the address that the other nodes reach this one at")
+                what: values.place("advertise") + " \(endpoint)",
+                why: "other nodes cannot connect to a wildcard address",
+                remedy: "use the IP address at which other nodes reach this node")
         }
         return address
     }
@@ -93,7 +94,7 @@ struct GossipChoice: Sendable {
             guard case .publicWithoutKey(let address) = error else { throw UserError(gossip: error, at: "\(bind)") }
             throw UserError(
                 what: values.place("gossip") + " \(bind)",
-                why: "without a key it is open to everybody who reaches the public address \(address)",
+                why: "without a gossip key, anyone who can reach the public address \(address) could join",
                 remedy: "add --gossip-key or --passphrase-file, listen on a private address, or add --insecure")
         }
     }
@@ -103,13 +104,13 @@ struct GossipChoice: Sendable {
         guard let directory, FileManager.default.fileExists(atPath: directory) else { return }
         guard FileManager.default.fileExists(atPath: directory + "/.") else {
             throw UserError(
-                what: values.place("join-dir") + " \(directory)", why: "is no folder",
-                remedy: "name a folder that all nodes share, or one that can be made")
+                what: values.place("join-dir") + " \(directory)", why: "is not a directory",
+                remedy: "specify a directory that all nodes share; regdns creates it if needed")
         }
         guard FileManager.default.isWritableFile(atPath: directory) else {
             throw UserError(
-                what: values.place("join-dir") + " \(directory)", why: "this user may not write in it",
-                remedy: "change its owner or mode, or name another")
+                what: values.place("join-dir") + " \(directory)", why: "is not writable by this user",
+                remedy: "change its owner or permissions, or choose another directory")
         }
     }
 
@@ -119,8 +120,8 @@ struct GossipChoice: Sendable {
     private static func refuseIdle(_ values: SettingValues) throws(UserError) {
         for spec in ClusterSettings.others where isGiven(spec, values) && !values.isForeign(spec) {
             throw UserError(
-                what: values.place(spec.name), why: "there is no cluster without --gossip",
-                remedy: "add --gossip IP:PORT like 10.0.0.1:7946, or leave it out")
+                what: values.place(spec.name), why: "clustering is off without --gossip",
+                remedy: "add --gossip IP:PORT such as 10.0.0.1:7946, or remove this setting")
         }
     }
 
@@ -134,18 +135,18 @@ struct GossipChoice: Sendable {
         let place = values.place(ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
             return ClusterSettings.others.filter { isGiven($0, values) }.map {
-                "\(values.place($0.name)) has no effect: there is no cluster without --gossip"
+                "\(values.place($0.name)) has no effect: clustering is off without --gossip"
             }
         }
         if isIdle(values, store) {
-            return ["\(place) has no effect: the store is \(store.account.name), which the nodes share already"]
+            return ["\(place) has no effect: the store is \(store.account.name), so the nodes already share their data"]
         }
         let keys = [ClusterSettings.key.spec, ClusterSettings.keyFile.spec, ClusterSettings.passphraseFile.spec]
         guard Amalgam8Cluster.asks(values) || isPublic(bind, values), !keys.contains(where: { isGiven($0, values) })
         else { return [] }
         return [
-            "\(place): without a key everybody who reaches port \(bind.port) can join the cluster and change "
-                + "registrations; --gossip-key or --passphrase-file keeps strangers out"
+            "\(place): without a gossip key, anyone who can reach port \(bind.port) can join the cluster and change "
+                + "registrations; set --gossip-key-file or --passphrase-file"
         ]
     }
 
@@ -219,7 +220,7 @@ extension UserError {
         case .cannotBind(_, let reason): self = .listener("--gossip", address, reason)
         default:
             self.init(
-                what: "--gossip \(address)", why: "\(error)", remedy: "change the settings of the cluster")
+                what: "--gossip \(address)", why: "\(error)", remedy: "check the cluster settings")
         }
     }
 }

@@ -19,14 +19,14 @@ struct GossipKeyFile: Hashable, Sendable {
 
     func read() throws(UserError) -> Content {
         do {
-            let bytes = try TextFile.read(path, maxBytes: Self.bytesMax)
+            let bytes = try TextFile.utf8(path, maxBytes: Self.bytesMax, invalidBytes: .keep)
             return Content(keys: try GossipKey.list(file: Data(bytes)), text: String(decoding: bytes, as: UTF8.self))
         } catch let error as TextFile.ReadError {
-            throw UserError(what: place, why: error.why, remedy: "name a file of keys that this user may read")
+            throw UserError(what: place, why: error.why, remedy: "specify a readable gossip key file")
         } catch {
             throw UserError(
                 what: place, why: "\(error)",
-                remedy: "write a key in base64 per line, or serf's keyring; 'regdns keygen gossip' makes one")
+                remedy: "use one base64 key per line, or a Serf keyring; create a key with 'regdns keygen gossip'")
         }
     }
 
@@ -41,8 +41,8 @@ struct GossipKeyFile: Hashable, Sendable {
         guard content.keys != keys else { return }
         guard content.keys == known else {
             throw UserError(
-                what: place, why: "somebody has changed it since it was read here",
-                remedy: "have it read by SIGHUP first")
+                what: place, why: "was modified after this node loaded it",
+                remedy: "send SIGHUP to reload it, then try again")
         }
         let text = GossipKeyText.write(keys, in: content.text)
         // What a link leads to is replaced, not the link.
@@ -53,7 +53,7 @@ struct GossipKeyFile: Hashable, Sendable {
             throw UserError(
                 what: place, why: "cannot be written (\(error))",
                 remedy:
-                    "make the file and its folder writable for this user, or write the keys yourself and send SIGHUP")
+                    "make the file and its directory writable by this user, or edit the file and send SIGHUP")
         }
     }
 }

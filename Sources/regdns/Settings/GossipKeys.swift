@@ -32,17 +32,30 @@ struct GossipKeys: Sendable {
         guard count <= KeyRing.maxKeys else {
             throw UserError(
                 what: values.place(ClusterSettings.key.spec.name),
-                why: "there are \(count) keys in all, and room for \(KeyRing.maxKeys)",
-                remedy: "leave out old ones")
+                why: "\(count) gossip keys are configured, but the limit is \(KeyRing.maxKeys)",
+                remedy: "remove old keys")
         }
         guard clusterName.utf8.count <= 255, !clusterName.isEmpty else {
             throw UserError(
                 what: values.place(ClusterSettings.clusterName.spec.name),
-                why: "\(PlainText.quoted(clusterName)) is not a name", remedy: "write a word of at most 255 bytes")
+                why: "\(PlainText.quoted(clusterName)) is not a valid cluster name", remedy: "use 1 to 255 bytes")
         }
     }
 
     var isEmpty: Bool { given.isEmpty && fromFile.isEmpty && passphrase == nil }
+
+    /// Invisible mistakes in the passphrase. They are not corrected, because that would change a running cluster's key.
+    var warnings: [String] {
+        guard let passphrase else { return [] }
+        var problems: [String] = []
+        if passphrase != PlainText.trimmed(passphrase, \.isWhitespace) {
+            problems.append("starts or ends with a space")
+        }
+        if passphrase.contains("\u{fffd}") { problems.append("is not valid UTF-8") }
+        return problems.map {
+            "\(passphrasePlace): the passphrase \($0); this node can only join nodes that use exactly the same bytes"
+        }
+    }
 
     /// The number that a day gives the passphrase's key: a new one every 30 days. So nodes agree on it that remember
     /// nothing, and no key seals for longer (AES-GCM with random nonces wants another one well before 2^32 packets).
@@ -65,7 +78,7 @@ struct GossipKeys: Sendable {
         do throws(KeyMaterialError) {
             return try await settings.load()
         } catch {
-            throw UserError(what: passphrasePlace, why: "\(error)", remedy: "give another passphrase, or a key")
+            throw UserError(what: passphrasePlace, why: "\(error)", remedy: "use another passphrase, or a gossip key")
         }
     }
 
@@ -96,7 +109,7 @@ struct GossipKeys: Sendable {
         } catch {
             throw UserError(
                 what: values.place(ClusterSettings.key.spec.name), why: "\(error)",
-                remedy: "'regdns keygen gossip' makes one")
+                remedy: "create a key with 'regdns keygen gossip'")
         }
     }
 
@@ -114,18 +127,18 @@ struct GossipKeys: Sendable {
         if let passphrase = values.secrets[path] { return passphrase }
         guard path != DropInVariable.place(ofSecret: KeySettings.passphraseVariable) else {
             throw UserError(
-                what: "\(place) \(path)", why: "there is no such variable",
-                remedy: "set \(KeySettings.passphraseVariable), or name a file")
+                what: "\(place) \(path)", why: "the variable is not set",
+                remedy: "set \(KeySettings.passphraseVariable), or specify a file")
         }
         do {
-            let text = String(decoding: try TextFile.read(path, maxBytes: GossipKeyFile.bytesMax), as: UTF8.self)
+            let text = try TextFile.text(path, maxBytes: GossipKeyFile.bytesMax, invalidBytes: .keep)
             let line = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).first ?? ""
-            guard !line.isEmpty else { throw TextFile.ReadError(why: "its first line is empty") }
+            guard !line.isEmpty else { throw TextFile.ReadError(why: "has an empty first line") }
             return String(line)
         } catch {
             throw UserError(
                 what: "\(place) \(path)", why: (error as? TextFile.ReadError)?.why ?? "cannot be read",
-                remedy: "name a file whose first line is the passphrase")
+                remedy: "specify a file whose first line is the passphrase")
         }
     }
 }

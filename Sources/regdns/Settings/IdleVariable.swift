@@ -16,7 +16,7 @@ struct IdleVariable: Sendable {
     static let all = [
         IdleVariable(
             "SKYDNS_SYSTEMD",
-            "sockets that systemd hands over are always taken, and there are none; --dns says where to listen"
+            "systemd passed no sockets; set the listen address with --dns"
         ) {
             ValueForm<Bool>.boolean.read($0) == true
         },
@@ -25,10 +25,10 @@ struct IdleVariable: Sendable {
         IdleVariable("PROMETHEUS_PATH", metrics),
         IdleVariable("PROMETHEUS_NAMESPACE", metrics),
         IdleVariable("PROMETHEUS_SUBSYSTEM", metrics),
-        IdleVariable("P2P_BOOTSTRAPS", "--join names the members of a cluster"),
+        IdleVariable("P2P_BOOTSTRAPS", "use --join to list cluster members"),
     ]
 
-    private static let metrics = "metrics have their own names and are at /metrics of --http"
+    private static let metrics = "metrics have fixed names and are served at /metrics on the --http port"
 
     /// What is to be told of an environment.
     static func notes(_ environment: [String: String]) -> [String] {

@@ -24,23 +24,23 @@ struct RedisServers: Sendable {
         let addresses = try Self.addresses(values, isSecure: files.first != nil)
         guard let first = addresses.first else {
             throw UserError(
-                what: values.place("store") + " redis", why: "nobody says where Redis is",
+                what: values.place("store") + " redis", why: "the address of Redis is missing",
                 remedy: "add \(Self.addressExample)")
         }
         guard addresses.allSatisfy({ $0.isSecure == first.isSecure && $0.isSentinel == first.isSentinel }) else {
-            throw Self.error(values, "its values have different schemes")
+            throw Self.error(values, "all addresses must use the same scheme")
         }
         if !first.isSecure, let file = files.first {
             throw UserError(
                 what: "\(file.place) \(file.path)",
-                why: "no address of the store is rediss, nothing would be encrypted",
-                remedy: "write --store-address rediss://…, or leave it out")
+                why: "no store address uses rediss://, so TLS is off",
+                remedy: "use rediss:// in --store-address, or remove this setting")
         }
         tls = first.isSecure ? try StoreTLS(files, protocols: []) : nil
         let servers = addresses.map(\.server)
         if first.isSentinel {
             guard let master = addresses.compactMap(\.master).first else {
-                throw Self.error(values, "it does not say which master the Sentinels are asked for")
+                throw Self.error(values, "the Sentinel URL is missing the master name")
             }
             place = .sentinels(servers, master: master)
         } else {
@@ -116,7 +116,7 @@ struct RedisServers: Sendable {
             if let mark = text.firstRange(of: "://") { scheme = String(text[..<mark.lowerBound]) }
             // The address itself may hold a password and is not repeated.
             guard let address = Address(text.contains("://") ? text : "\(scheme)://\(text)") else {
-                throw error(values, "one of its values is no address of Redis")
+                throw error(values, "contains an invalid Redis URL")
             }
             addresses.append(address)
         }
@@ -126,7 +126,7 @@ struct RedisServers: Sendable {
     private static func error(_ values: SettingValues, _ why: String) -> UserError {
         UserError(
             what: values.place("store-address"), why: why,
-            remedy: "write \(addressExample), or redis+sentinel://10.0.0.1:26379,10.0.0.2:26379/mymaster")
+            remedy: "use \(addressExample), or redis+sentinel://10.0.0.1:26379,10.0.0.2:26379/mymaster")
     }
 
     // MARK: Who we are
@@ -137,13 +137,13 @@ struct RedisServers: Sendable {
         let user = values.value(StoreSettings.user)
         guard ofAddress == nil || values.value(StoreSettings.passwordFile) == nil else {
             throw UserError(
-                what: values.place("store-password-file"), why: "the address of the store has a password as well",
-                remedy: "leave one of them out")
+                what: values.place("store-password-file"), why: "--store-address also contains a password",
+                remedy: "remove one of the two passwords")
         }
         guard let password = try values.storePassword() else {
             guard let user else { return ofAddress }
             throw UserError(
-                what: values.place("store-user") + " \(user)", why: "there is no password for it",
+                what: values.place("store-user") + " \(user)", why: "the user has no password",
                 remedy: "add --store-password-file")
         }
         return .init(user: user, password: password)

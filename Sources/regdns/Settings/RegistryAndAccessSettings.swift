@@ -1,31 +1,33 @@
 // The settings of the registry, of access to it, and of its store: the second part of the table.
 
 enum RegistrySettings: SettingSection {
-    static let title = "Registrations"
+    static let title = "Leases and namespaces"
 
     static let leaseDefault = Setting(
         "lease-default", "DURATION", .duration, default: "30s", reloadable: true,
         variables: [DropInVariable("A8_DEFAULT_TTL")],
-        help: "Lease of a registration over HTTP that asks for none.")
+        help: "Lease of an instance that registers over HTTP without requesting one.")
     static let leaseMin = Setting(
         "lease-min", "DURATION", .duration, default: "10s", reloadable: true, variables: [DropInVariable("A8_MIN_TTL")],
-        help: "Shortest lease over HTTP.")
+        help: "Minimum lease that an instance can request over HTTP.")
     static let leaseMax = Setting(
         "lease-max", "DURATION", .duration, default: "10m", reloadable: true, variables: [DropInVariable("A8_MAX_TTL")],
-        help: "Longest lease over HTTP.")
+        help: "Maximum lease that an instance can request over HTTP.")
     static let namespaceCapacity = Setting(
         "namespace-capacity", "N", .integer(-1...Int.max), default: "-1",
         reloadable: true, variables: [DropInVariable("A8_NAMESPACE_CAPACITY")],
-        help: "Maximum instances in a namespace, and separately plain keys; -1 for no limit.")
+        help: "Maximum instances per namespace; applies separately to definitions and plain keys. -1 means no limit.")
     static let namespaceRate = Setting(
         "namespace-rate", "N", .integer(0...1_000_000), default: "0",
-        reloadable: true, help: "Requests per second that a namespace may make over HTTP; 0 sets no bound.")
+        reloadable: true,
+        help: "Maximum HTTP requests per second for each namespace; 0 means no limit.")
     static let namespaceDomain = Setting(
         "namespace-domain", "NS=DOMAIN", .namespaceDomain, note: "default=<domain>", list: true,
-        help: "The domain in which a namespace is visible; without one it is not in the DNS.")
+        help: "Serve a namespace under a DNS domain. A namespace without a domain is not visible in DNS.")
     static let namespaceClients = Setting(
-        "namespace-clients", "NS=CIDR", .namespaceClients, note: "everybody", list: true,
-        reloadable: true, help: "Who may ask for its names; others get REFUSED.")
+        "namespace-clients", "NS=CIDR", .namespaceClients, note: "all clients", list: true,
+        reloadable: true,
+        help: "Client networks that may resolve a namespace's names. Other clients get REFUSED.")
 
     static let settings = [
         leaseDefault.spec, leaseMin.spec, leaseMax.spec, namespaceCapacity.spec, namespaceRate.spec,
@@ -34,31 +36,33 @@ enum RegistrySettings: SettingSection {
 }
 
 enum AccessSettings: SettingSection {
-    static let title = "Access"
+    static let title = "Access control"
 
     static let auth = Setting(
         "auth", "none|trusted|jwt", .choice("none", "trusted", "jwt"), default: "none", list: true,
         variables: [DropInVariable("A8_AUTH_MODE")],
-        help: "Whom requests act for: all for one, each for the namespace that its token names or is signed for.")
+        help: "Authentication mode: none, trusted (the token is the namespace name) or jwt (a signed token names "
+            + "the namespace). Several modes are tried in order.")
     static let jwtSecretFile = Setting(
         "jwt-secret-file", "FILE", .path, variables: [.secret("A8_JWT_SECRET")],
-        help: "Secret that tokens are signed with (HS256).")
+        help: "File with the shared secret that verifies HS256 tokens.")
     static let jwtKeyFile = Setting(
-        "jwt-key-file", "FILE", .path, help: "Public keys that tokens are signed by (PEM or JWKS).")
+        "jwt-key-file", "FILE", .path,
+        help: "File with the public keys that verify tokens (PEM or JWKS).")
     static let jwtAudience = Setting(
         "jwt-audience", "AUDIENCE", .claimValue, note: "not checked", list: true,
         help: "Accept only tokens whose aud claim names one of these audiences.")
     static let jwtIssuer = Setting(
         "jwt-issuer", "ISSUER", .claimValue, note: "not checked", help: "Accept only tokens with this iss claim.")
     static let operatorTokenFile = Setting(
-        "operator-token-file", "FILE", .path, note: "on this machine none is needed",
-        help: "Token for what concerns all namespaces, where --auth is not none.")
+        "operator-token-file", "FILE", .path, note: "loopback clients need no token",
+        help: "File with the operator token, which authorizes cluster-wide operations. Needs --auth trusted or jwt.")
     static let usersFile = Setting(
         "users-file", "FILE", .path,
-        help: "Users of etcd's clients, where --auth is not none: name, hash, namespace and key prefixes in each line.")
+        help: "File of etcd users, one per line, as written by 'regdns keygen user'. Needs --auth trusted or jwt.")
     static let insecure = Setting(
         "insecure", nil, .boolean, default: "false",
-        help: "Allow HTTP without authentication beyond loopback, and gossip without a key on public addresses.")
+        help: "Allow unauthenticated HTTP on non-loopback addresses, and unencrypted gossip on public addresses.")
 
     static let settings = [
         auth.spec, jwtSecretFile.spec, jwtKeyFile.spec, jwtAudience.spec, jwtIssuer.spec, operatorTokenFile.spec,
@@ -67,34 +71,37 @@ enum AccessSettings: SettingSection {
 }
 
 enum StoreSettings: SettingSection {
-    static let title = "Store"
+    static let title = "Storage"
 
     static let dataDirectory = Setting(
-        "data-dir", "DIR", .path, note: "memory only", help: "Keeps registrations over restarts.")
+        "data-dir", "DIR", .path, note: "memory only",
+        help: "Directory in which to persist the registry across restarts.")
     static let sync = Setting(
         "sync", "always|interval", .choice("always", "interval"), default: "interval",
-        help: "Whether a reply waits for the disk, or the disk is told once a second.")
+        help: "When to fsync: before each response (always), or once a second (interval).")
     static let store = Setting(
         "store", "memory|etcd|redis", .choice("memory", "etcd", "redis"), default: "memory",
         variables: [DropInVariable("A8_STORE") { $0 == "inmem" ? "memory" : $0 }],
-        help: "Where the truth lives.")
+        help: "Where the registry is stored: in this process (memory), in an external etcd cluster or in Redis.")
     static let address = Setting(
         "store-address", "URL", .url, list: true, secret: true,
         variables: [DropInVariable("ETCD_MACHINES"), DropInVariable("A8_STORE_ADDRESS")],
-        help: "Where the store elsewhere is: http://…, https://…, redis://… or rediss://….")
+        help: "URL of the external store: http:// or https:// for etcd, redis:// or rediss:// for Redis.")
     static let authority = Setting(
-        "store-ca", "FILE", .path, note: "the system's", variables: [DropInVariable("ETCD_CACERT")],
-        help: "Authorities that its servers are trusted by over TLS (PEM).")
+        "store-ca", "FILE", .path, note: "system CAs", variables: [DropInVariable("ETCD_CACERT")],
+        help: "CA bundle that verifies the external store's certificate (PEM).")
     static let certificate = Setting(
         "store-cert", "FILE", .path, variables: [DropInVariable("ETCD_TLSPEM")],
-        help: "Client certificate for it (PEM).")
+        help: "Client certificate for the external store (PEM).")
     static let key = Setting(
-        "store-key", "FILE", .path, variables: [DropInVariable("ETCD_TLSKEY")], help: "The certificate's key (PEM).")
+        "store-key", "FILE", .path, variables: [DropInVariable("ETCD_TLSKEY")],
+        help: "Private key for --store-cert (PEM, unencrypted).")
     static let user = Setting(
-        "store-user", "NAME", .text, variables: [DropInVariable("ETCD_USERNAME")], help: "User name for it.")
+        "store-user", "NAME", .text, variables: [DropInVariable("ETCD_USERNAME")],
+        help: "User name for the external store.")
     static let passwordFile = Setting(
         "store-password-file", "FILE", .path, variables: [.secret("ETCD_PASSWORD"), .secret("A8_STORE_PASSWORD")],
-        help: "File with the password for it.")
+        help: "File with the password for the external store.")
     static let sentinelUser = Setting(
         "store-sentinel-user", "NAME", .text, help: "User name for Redis Sentinel.")
     static let sentinelPasswordFile = Setting(
@@ -113,28 +120,34 @@ enum StoreSettings: SettingSection {
 }
 
 enum OperationSettings: SettingSection {
-    static let title = "Operation"
+    static let title = "Logging and operations"
 
-    static let node = Setting("node", "NAME", .text, note: "host name", help: "Name of this node.")
+    static let node = Setting(
+        "node", "NAME", .text, note: "host name",
+        help: "Name of this node. Must be unique in a cluster.")
     static let logLevel = Setting(
         "log-level", "LEVEL", .logLevel, default: "info", reloadable: true, variables: [DropInVariable("A8_LOG_LEVEL")],
-        help: "trace, debug, info, notice, warning, error or critical.")
+        help: "Minimum level to log: trace, debug, info, notice, warning, error or critical.")
     static let logFormat = Setting(
         "log-format", "text|json|logstash", .logFormat, default: "text",
-        reloadable: true, variables: [DropInVariable("A8_LOG_FORMAT")], help: "Form of the log lines on standard error."
+        reloadable: true, variables: [DropInVariable("A8_LOG_FORMAT")],
+        help: "Format of the log, which goes to standard error."
     )
     static let queryLog = Setting(
         "query-log", "off|sampled|all", .choice("off", "sampled", "all"), default: "off",
-        reloadable: true, help: "Log the questions of the DNS with what they got: all, or at most ten a second.")
+        reloadable: true,
+        help: "Log DNS queries and their results: all of them, or a sample of at most 10 per second.")
     static let queryLogFile = Setting(
         "query-log-file", "FILE", .path, note: "standard error",
-        reloadable: true, help: "Where to log them. At 64 MiB the file becomes FILE.1 and begins anew.")
+        reloadable: true,
+        help: "File for the query log. At 64 MiB it is rotated to FILE.1.")
     static let dnstap = Setting(
         "dnstap", "unix:PATH|HOST:PORT|FILE", .dnstap, default: "off",
-        help: "Tell a collector, or a file, of all questions and answers of the DNS, by dnstap.")
+        help: "Send all DNS queries and responses to a dnstap collector or file.")
     static let lameDuck = Setting(
         "lame-duck", "DURATION", .duration, default: "0s",
-        reloadable: true, help: "After SIGTERM: not ready, but answering, for so long.")
+        reloadable: true,
+        help: "How long to continue serving after SIGTERM while reporting not ready.")
 
     static let settings =
         [

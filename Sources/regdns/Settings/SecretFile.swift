@@ -9,7 +9,7 @@ struct SecretFile: Sendable {
 
     private static let bytesMax = 65_536
 
-    private static let keyRemedy = "name a file that holds the secret alone; 'regdns keygen token' makes one"
+    private static let keyRemedy = "specify a file that contains only the secret; create one with 'regdns keygen token'"
 
     /// Nil when the setting says nothing.
     init?(_ setting: Setting<String>, _ values: SettingValues, remedy: String = keyRemedy) {
@@ -28,19 +28,18 @@ struct SecretFile: Sendable {
         secret = nil
     }
 
-    /// The secret, without the ends of lines that editors write.
+    /// The secret, without the byte order mark and surrounding white space that editors add to a text file.
     func read() throws(UserError) -> [UInt8] {
-        func isLineEnd(_ octet: UInt8) -> Bool { octet == 0x0a || octet == 0x0d }
-        var whole = try content().drop(while: isLineEnd)
-        while let last = whole.last, isLineEnd(last) { whole.removeLast() }
-        guard !whole.isEmpty else { throw error("is empty") }
-        return Array(whole)
+        let bytes = try content()
+        guard !bytes.isEmpty else { throw error("is empty") }
+        return bytes
     }
 
     private func content() throws(UserError) -> [UInt8] {
-        if let secret { return Array(secret.utf8) }
+        // Spaces in a variable are deliberate, and the programs that regdns replaces use them as they are.
+        if let secret { return Array(PlainText.trimmed(secret) { ["\n", "\r", "\r\n"].contains($0) }.utf8) }
         do {
-            return try TextFile.read(path, maxBytes: Self.bytesMax)
+            return try TextDecoder.secret(TextFile.read(path, maxBytes: Self.bytesMax))
         } catch {
             throw self.error(error.why)
         }

@@ -173,10 +173,11 @@ struct ServeSettings: Sendable {
         queryLog = values.value(OperationSettings.queryLog).flatMap(QueryTap.Choice.init)
         queryLogFile = values.value(OperationSettings.queryLogFile)
         dnstap = values.value(OperationSettings.dnstap) ?? .off
-        traces = try TraceChoice(values)
+        var traceWarnings: [String] = []
+        traces = try TraceChoice(values, warnings: &traceWarnings)
         lameDuck = values.value(OperationSettings.lameDuck) ?? .zero
         warnings = Self.warnings(values, store: store) + AccessChoice.openDoors(["http": http, "etcd": etcd], values)
-        warnings += KubernetesChoice.warnings(values, kubernetes)
+        warnings += KubernetesChoice.warnings(values, kubernetes) + traceWarnings + (gossip?.keys.warnings ?? [])
         try check(values)
     }
 
@@ -200,12 +201,24 @@ struct ServeSettings: Sendable {
 
     /// A domain name that stands in the setting of `place`.
     static func name(_ text: String, _ place: String) throws(UserError) -> OwnerName {
+        // DNS allows any byte in a label, but these come from a mistyped list or from quotes that were not removed.
+        if let stray = text.first(where: { $0.isWhitespace || ",;\"'".contains($0) }) {
+            let found = stray.isWhitespace ? "a space" : ",;".contains(stray) ? "'\(stray)'" : "a quotation mark"
+            throw UserError(
+                what: place, why: "\(PlainText.quoted(text)) is not a domain name: it contains \(found)",
+                remedy: "use a name such as skydns.local, and separate the values of a list with commas")
+        }
+        guard !["true", "false"].contains(text.lowercased()) else {
+            throw UserError(
+                what: place, why: "\(PlainText.quoted(text)) is a boolean, not a domain name",
+                remedy: "use a name such as skydns.local, or remove this setting")
+        }
         do {
             return try OwnerName(text)
         } catch {
             throw UserError(
                 what: place, why: "\(PlainText.quoted(text)) is not a domain name: \(error)",
-                remedy: "write a name like skydns.local")
+                remedy: "use a name such as skydns.local")
         }
     }
 
@@ -220,8 +233,8 @@ struct ServeSettings: Sendable {
         } catch {
             throw UserError(
                 what: values.place(setting.spec.name),
-                why: "\(PlainText.quoted(given)) is not a mail address for an SOA record: \(error)",
-                remedy: "write one like hostmaster@skydns.local")
+                why: "\(PlainText.quoted(given)) is not a valid email address for the SOA record: \(error)",
+                remedy: "use an address such as hostmaster@skydns.local")
         }
     }
 
@@ -235,8 +248,8 @@ struct ServeSettings: Sendable {
             case .file(let path):
                 guard targets.count == 1 else {
                     throw UserError(
-                        what: values.place("forward"), why: "the file \(path) stands beside other values",
-                        remedy: "write the file alone, or servers only")
+                        what: values.place("forward"), why: "the file \(path) cannot be combined with other values",
+                        remedy: "specify either one file or a list of servers")
                 }
                 return .file(path)
             }
@@ -254,7 +267,8 @@ struct ServeSettings: Sendable {
         }
         let logsQuestions = values.value(OperationSettings.queryLog).flatMap(QueryTap.Choice.init) != nil
         if !logsQuestions, values.value(OperationSettings.queryLogFile) != nil {
-            lines.append("\(values.place("query-log-file")) has no effect: --query-log is off; sampled or all uses it")
+            lines.append(
+                "\(values.place("query-log-file")) has no effect: --query-log is off; set it to sampled or all")
         }
         lines += AccessChoice.warnings(values) + store.warnings(values) + DataSettings.warnings(values, store: store)
         lines += GossipChoice.warnings(values, store: store) + DockerChoice.warnings(values)
@@ -262,7 +276,7 @@ struct ServeSettings: Sendable {
         lines += RegistryAddresses.warnings(ConsulCatalogSettings.flags, ConsulCatalogSettings.others, values)
         lines += SSDPChoice.warnings(values) + TraceChoice.warnings(values)
         for (name, nearest) in values.unknownVariables {
-            lines.append("\(name) is no variable of regdns" + (nearest.map { "; did you mean \($0)?" } ?? ""))
+            lines.append("\(name) is not a regdns variable" + (nearest.map { "; did you mean \($0)?" } ?? ""))
         }
         return lines
     }
@@ -273,8 +287,8 @@ struct ServeSettings: Sendable {
         for (name, lease) in [("lease-min", leaseMin), ("lease-default", leaseDefault), ("lease-max", leaseMax)]
         where lease < .milliseconds(1) {
             throw UserError(
-                what: values.place(name), why: "a lease of \(DurationText.format(lease)) ends at once",
-                remedy: "write a longer one, like 30s")
+                what: values.place(name), why: "a lease of \(DurationText.format(lease)) would expire immediately",
+                remedy: "use a longer duration, such as 30s")
         }
         guard leaseMin <= leaseMax else {
             let (shortest, longest) = (DurationText.format(leaseMin), DurationText.format(leaseMax))
@@ -282,8 +296,8 @@ struct ServeSettings: Sendable {
             throw UserError(
                 what: values.place(isMinSaid ? "lease-min" : "lease-max"),
                 why: isMinSaid
-                    ? "\(shortest) is longer than the longest lease, \(longest)"
-                    : "\(longest) is shorter than the shortest lease, \(shortest)",
+                    ? "\(shortest) is longer than the maximum lease, \(longest)"
+                    : "\(longest) is shorter than the minimum lease, \(shortest)",
                 remedy: "lower --lease-min or raise --lease-max")
         }
         guard cacheMinTTL <= cacheMaxTTL else {
@@ -291,25 +305,25 @@ struct ServeSettings: Sendable {
                 what: values.place("cache-min-ttl"),
                 why: "\(DurationText.format(cacheMinTTL)) is longer than --cache-max-ttl, "
                     + DurationText.format(cacheMaxTTL),
-                remedy: "lower the one or raise the other")
+                remedy: "lower --cache-min-ttl or raise --cache-max-ttl")
         }
         try AccessChoice.refuseOpenListener(http, values)
         guard pathPrefix.contains(where: { $0 != "/" }), pathPrefix.utf8.count <= 255 else {
             throw UserError(
                 what: values.place("path-prefix"),
-                why: "\(PlainText.quoted(pathPrefix)) is not the beginning of a path",
-                remedy: "write a word like skydns")
+                why: "\(PlainText.quoted(pathPrefix)) is not a valid key prefix",
+                remedy: "use 1 to 255 bytes, such as skydns")
         }
         guard KeyLayout.isLabel(consulDatacenter.lowercased().utf8) else {
             throw UserError(
                 what: values.place("consul-datacenter"),
-                why: "\(PlainText.quoted(consulDatacenter)) cannot stand in a name of the DNS",
-                remedy: "write letters, digits and hyphens like dc1")
+                why: "\(PlainText.quoted(consulDatacenter)) is not a valid DNS label",
+                remedy: "use letters, digits and hyphens, such as dc1")
         }
         guard !node.isEmpty, node.utf8.count <= 255, !node.contains(where: \.isWhitespace) else {
             throw UserError(
-                what: values.place("node"), why: "\(PlainText.quoted(node)) is not a node name",
-                remedy: "write a word of at most 255 bytes")
+                what: values.place("node"), why: "\(PlainText.quoted(node)) is not a valid node name",
+                remedy: "use 1 to 255 bytes without spaces")
         }
     }
 }

@@ -51,7 +51,7 @@ private struct FlagKey: CodingKey {
 struct SettingOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "Settings file: YAML, keys are the flag names, nested at any dash (environment: REGDNS_CONFIG).",
+            "YAML configuration file whose keys are the flag names. (environment: REGDNS_CONFIG)",
             valueName: "FILE"),
         completion: .file(extensions: ["yaml", "yml"]))
     var config: String?

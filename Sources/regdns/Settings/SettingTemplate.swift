@@ -6,9 +6,10 @@ enum SettingTemplate {
 
     private static let introduction = comment(
         """
-        Settings of regdns. Flags and REGDNS_ variables win over this file; 'regdns check-config --config FILE' reads \
-        it as the server would. Reloadable settings change with 'systemctl reload regdns'. What is commented out has \
-        the value that is shown, and without one the default that is described. Lists are written [A, B].
+        Configuration file for regdns. Every setting below is commented out and shows its default; remove the leading \
+        '#' to change one. Write lists as [A, B], and put IPv6 addresses in quotes. Flags and REGDNS_ environment \
+        variables override this file. Validate it with 'regdns check-config --config FILE'. To apply settings marked \
+        as reloadable, run 'systemctl reload regdns' or send SIGHUP; the others need a restart.
         """)
 
     private static func section(_ section: any SettingSection.Type) -> String {

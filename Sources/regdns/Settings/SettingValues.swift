@@ -16,7 +16,7 @@ enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
         case .variable(let name): "environment \(name)"
         case .file(let path, let line): "\(path):\(line)"
         case .store(let key): "store \(key)"
-        case .manager(let name): "service manager's socket \(name)"
+        case .manager(let name): "systemd socket \(name)"
         case .byDefault: "default"
         }
     }
@@ -34,6 +34,7 @@ struct SettingValues: Sendable {
     let unknownVariables: [(name: String, nearest: String?)]
     /// What variables hold that are secrets themselves, by what stands for the path of a file.
     let secrets: [String: String]
+    let openTelemetry: OpenTelemetryVariables
     /// What was said and is not followed, for the log.
     private(set) var notes: [String]
 
@@ -58,12 +59,16 @@ struct SettingValues: Sendable {
                 ?? file?.values[name].map { Entry(text: $0.text, origin: .file(path: file?.path ?? "", line: $0.line)) }
                 ?? spec.defaultText.map { Entry(text: $0, origin: .byDefault) }
             guard let entry else { continue }
-            try Self.check(spec, entry)
-            entries[spec.name] = entry
+            // YAML block scalars and environment files with CRLF leave a line ending after the value.
+            let text = OffSwitch.normalized(PlainText.trimmed(entry.text, \.isNewline), for: spec)
+            let normalized = Entry(text: text, origin: entry.origin)
+            try Self.check(spec, normalized)
+            entries[spec.name] = normalized
         }
         self.entries = entries
         unknownVariables = Self.unknown(environment)
         secrets = Self.secrets(environment)
+        openTelemetry = OpenTelemetryVariables(environment)
         self.notes = notes
     }
 
@@ -122,7 +127,8 @@ struct SettingValues: Sendable {
                 continue
             }
             if let own = entries[name], own.origin != .byDefault, own.text != text {
-                values.notes.append("\(place(name)) has no effect: \(stored.key) in the store says \(text)")
+                values.notes.append(
+                    "\(place(name)) has no effect: \(stored.key) in the store overrides it with \(text)")
             }
             values.entries[name] = entry
         }
@@ -176,28 +182,31 @@ struct SettingValues: Sendable {
     /// The values of a list's text.
     private static func parts(_ text: String) -> [String] {
         text.split(separator: ",", omittingEmptySubsequences: false)
-            .map { String($0.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed()) }
+            .map { PlainText.trimmed($0, \.isWhitespace) }
     }
 
     private static func check(_ spec: SettingSpec, _ entry: Entry) throws(UserError) {
         let texts = spec.isList ? parts(entry.text) : [entry.text]
         for text in texts where !spec.accepts(text) {
-            let shown = spec.isSecret ? "its value" : PlainText.quoted(text)
+            let shown = spec.isSecret ? "the value" : PlainText.quoted(text)
+            let words = text.split { $0.isWhitespace || $0 == ";" }
+            let lacksCommas = spec.isList && words.count > 1 && words.allSatisfy { spec.accepts(String($0)) }
             throw UserError(
                 what: place(spec.name, entry.origin), why: "\(shown) is not \(spec.noun)",
-                remedy: "write \(spec.example)")
+                remedy: lacksCommas ? "separate values with commas" : "use \(spec.example)")
         }
+        try OffSwitch.check(entry.text, for: spec, place: place(spec.name, entry.origin))
         if texts.count > 1, texts.contains("off") {
             throw UserError(
-                what: place(spec.name, entry.origin), why: "'off' stands beside other values",
-                remedy: "write off alone, or leave it out")
+                what: place(spec.name, entry.origin), why: "'off' cannot be combined with other values",
+                remedy: "remove either 'off' or the other values")
         }
         guard case .later(let harmless) = spec.availability else { return }
         for text in texts where !isHarmless(text, spec, harmless) {
             let shown = spec.isSecret || texts.isEmpty ? "" : " \(text)"
             throw .notInThisVersion(
                 place(spec.name, entry.origin) + shown,
-                remedy: spec.shownDefault.map { "leave it out (\($0))" } ?? "leave it out")
+                remedy: "remove this setting")
         }
     }
 
@@ -212,7 +221,7 @@ struct SettingValues: Sendable {
         case .variable(let variable): variable
         case .file(let path, let line): "\(path):\(line): \(name)"
         case .store(let key): "\(key) in the store: \(name)"
-        case .manager(let socket): "the service manager's socket \(socket)"
+        case .manager(let socket): "systemd socket \(socket)"
         }
     }
 }

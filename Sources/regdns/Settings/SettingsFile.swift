@@ -19,7 +19,7 @@ struct SettingsFile: Sendable {
         do {
             bytes = try TextFile.read(path, maxBytes: YAMLLimits().octets)
         } catch {
-            throw UserError(what: "--config \(path)", why: error.why, remedy: "give the path of a readable YAML file")
+            throw UserError(what: "--config \(path)", why: error.why, remedy: "specify a readable YAML file")
         }
         try self.init(path: path, bytes: bytes)
     }
@@ -27,11 +27,20 @@ struct SettingsFile: Sendable {
     /// Reads what is in a file; `path` is for errors.
     init(path: String, bytes: [UInt8]) throws(UserError) {
         self.path = path
+        let text: [UInt8]
+        do {
+            // A comment in another encoding is harmless. Values are checked below.
+            text = try TextDecoder.decode(bytes, invalidBytes: .keep)
+        } catch {
+            throw UserError(what: "--config \(path)", why: error.why, remedy: "save the file as UTF-8")
+        }
         let root: YAMLValue?
         do {
-            root = try YAMLReader.read(bytes)
+            root = try YAMLReader.read(text)
         } catch {
-            throw UserError(what: "\(path):\(error.place.line)", why: error.reason, remedy: "repair the file")
+            let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+            let line = String(decoding: lines.dropFirst(max(0, error.place.line - 1)).first ?? [], as: UTF8.self)
+            throw UserError(what: "\(path):\(error.place.line)", why: error.reason, remedy: Self.syntaxRemedy(line))
         }
         var values: [String: Value] = [:]
         switch root?.content {
@@ -39,10 +48,25 @@ struct SettingsFile: Sendable {
         case _ where root?.isNothing ?? true: break
         default:
             throw UserError(
-                what: "\(path):\(root?.place.line ?? 1)", why: "the file is no mapping",
+                what: "\(path):\(root?.place.line ?? 1)", why: "the file is not a YAML mapping",
                 remedy: "write one 'name: value' per line")
         }
+        if let (name, value) = values.first(where: { $0.value.text.contains("\u{fffd}") }) {
+            throw UserError(
+                what: "\(path):\(value.line): \(name)", why: "is not valid UTF-8", remedy: "save the file as UTF-8")
+        }
         self.values = values
+    }
+
+    /// Advice for a line that YAML rejects, since the parser's own message rarely names the mistake.
+    private static func syntaxRemedy(_ line: String) -> String {
+        if line.contains("]:") { return "put IPv6 addresses in quotes, as in \"[::1]:53\"" }
+        if line.prefix(while: \.isWhitespace).contains("\t") { return "indent with spaces instead of tabs" }
+        let words = line.split { $0.isWhitespace || $0 == "[" || $0 == "," }
+        if words.contains(where: { $0 == "*" || $0.hasPrefix("*.") || $0.hasPrefix("{{") }) {
+            return "put values that start with * or { in quotes"
+        }
+        return "fix the YAML syntax"
     }
 
     /// Flattens nested mappings. The depth is bounded by the longest flag name: a prefix that no name has is refused.
@@ -53,40 +77,67 @@ struct SettingsFile: Sendable {
             let components = prefix + [member.key]
             let name = components.joined(separator: "-")
             let place = "\(path):\(member.place.line): \(components.joined(separator: "."))"
-            if case .map(let inner) = member.value.content {
-                guard SettingTable.all.contains(where: { $0.name.hasPrefix(name + "-") }) else {
-                    throw unknownKey(name, place: place)
-                }
+            if case .map(let inner) = member.value.content,
+                SettingTable.all.contains(where: { $0.name.hasPrefix(name + "-") })
+            {
                 try collect(inner, prefix: components, path: path, into: &values)
                 continue
             }
-            guard SettingTable.byName[name] != nil else { throw unknownKey(name, place: place) }
+            guard let spec = SettingTable.byName[name] else { throw unknownKey(name, place: place) }
             guard values[name] == nil else {
-                throw UserError(what: place, why: "is given twice", remedy: "remove one of the two")
+                throw UserError(what: place, why: "is set twice", remedy: "remove one of the two")
             }
             // A key without a value says nothing.
             if member.value.isNothing { continue }
-            values[name] = Value(text: try text(of: member.value, place: place), line: member.place.line)
+            values[name] = Value(text: try text(of: member.value, for: spec, place: place), line: member.place.line)
         }
     }
 
-    private static func text(of value: YAMLValue, place: String) throws(UserError) -> String {
-        if case .text(let text, _) = value.content { return text }
-        guard case .list(let values) = value.content else { return "" }
+    /// The value as it would be written in a flag. A list of NAME=VALUE pairs may also be written as a mapping.
+    private static func text(of value: YAMLValue, for spec: SettingSpec, place: String) throws(UserError) -> String {
+        let takesPairs = spec.placeholder?.contains("=") == true
         var parts: [String] = []
-        for value in values {
-            guard case .text(let part, _) = value.content else {
-                throw UserError(
-                    what: place, why: "is a list of lists or mappings", remedy: "write a list of plain values")
+        for item in items(value) {
+            guard takesPairs, case .map(let members) = item.content else {
+                parts.append(try scalar(item, for: spec, place: place))
+                continue
             }
-            parts.append(part)
+            for member in members {
+                for inner in items(member.value) {
+                    parts.append(member.key + "=" + (try scalar(inner, for: spec, place: place)))
+                }
+            }
+        }
+        // Docker tags are one template whose result is split at commas.
+        guard parts.count <= 1 || spec.isList || spec.placeholder == "TAGS" else {
+            throw UserError(what: place, why: "takes one value, not a list", remedy: "remove the other values")
         }
         return parts.joined(separator: ",")
     }
 
+    private static func items(_ value: YAMLValue) -> [YAMLValue] {
+        if case .list(let items) = value.content { items } else { [value] }
+    }
+
+    private static func scalar(_ value: YAMLValue, for spec: SettingSpec, place: String) throws(UserError) -> String {
+        switch value.content {
+        case .text(let text, let isQuoted):
+            guard isQuoted || !"“”„‘’".contains(text.first ?? " ") else {
+                throw UserError(what: place, why: "starts with a curly quote", remedy: "use straight quotes")
+            }
+            return text
+        case .list:
+            throw UserError(
+                what: place, why: "contains a nested list", remedy: "use a flat list, and put IPv6 addresses in quotes")
+        case .map:
+            let form = (spec.isList ? "a list of " : "") + (spec.placeholder ?? "true or false")
+            throw UserError(what: place, why: "does not take a mapping", remedy: "use \(form)")
+        }
+    }
+
     private static func unknownKey(_ name: String, place: String) -> UserError {
         UserError(
-            what: place, why: "is no setting",
-            remedy: SettingTable.meant(name) + "'regdns serve --help' lists all of them")
+            what: place, why: "is not a known setting",
+            remedy: SettingTable.meant(name) + "see 'regdns serve --help' for all settings")
     }
 }

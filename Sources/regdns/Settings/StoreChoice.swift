@@ -34,7 +34,7 @@ enum StoreChoice: Sendable {
         let isExternal: Bool
 
         fileprivate static let memory = Account(
-            name: "memory", noun: "memory", whereabouts: "in memory only and end with this process", isExternal: false)
+            name: "memory", noun: "memory", whereabouts: "in memory only (lost on restart)", isExternal: false)
 
         fileprivate static func external(_ name: String, _ noun: String) -> Account {
             Account(name: name, noun: noun, whereabouts: "in \(noun)", isExternal: true)
@@ -56,7 +56,7 @@ enum StoreChoice: Sendable {
         case .memory:
             let others = Self.external.joined(separator: " or ")
             idle = StoreSettings.external.filter { values.entry($0.name) != nil }
-                .map { ($0.name, "the store is memory; --store \(others) uses it") }
+                .map { ($0.name, "the store is memory; it applies only to --store \(others)") }
         case .etcd:
             let sentinel = StoreSettings.sentinel.filter { values.entry($0.name) != nil }
             idle = EtcdCluster.idle(values) + sentinel.map { (name: $0.name, why: "the store is etcd") }

@@ -47,8 +47,9 @@ struct StoredSettings: Sendable {
 
     /// Members that are each node's own business here, with what decides instead.
     private static let own = [
-        ("dns_addr", "--dns says where this node listens"), ("systemd", "--dns says where this node listens"),
-        ("dnssec", "answers are not signed in this version"),
+        ("dns_addr", "each node sets its own listen address with --dns"),
+        ("systemd", "each node sets its own listen address with --dns"),
+        ("dnssec", "this version does not sign DNS responses"),
     ]
 
     private static func number(_ value: JSONValue) -> String? { value.int64Value.map { $0 > 0 ? "\($0)" : "" } }
@@ -57,7 +58,7 @@ struct StoredSettings: Sendable {
     init(key: String, json: [UInt8]) {
         self.key = key
         guard let object = try? JSONValue.parse(json), case .object(let members) = object else {
-            problems = ["\(key) in the store has no effect: it is no JSON object"]
+            problems = ["\(key) in the store has no effect: it is not a JSON object"]
             return
         }
         for field in Self.fields {
@@ -76,7 +77,7 @@ struct StoredSettings: Sendable {
         }
         let known = Set(Self.fields.map(\.name) + Self.own.map(\.0))
         for (name, _) in members where !known.contains(name.lowercased()) {
-            problems.append("\(key) in the store: \(PlainText.quoted(name)) has no effect: it is no setting here")
+            problems.append("\(key) in the store: \(PlainText.quoted(name)) has no effect: regdns has no such setting")
         }
     }
 }

@@ -16,7 +16,7 @@ struct TenantSettings: Sendable {
             try Self.domain(text, place)
         }
         guard let first = domains.first else {
-            throw UserError(what: place, why: "names no domain", remedy: "write a name like skydns.local")
+            throw UserError(what: place, why: "is empty", remedy: "use a name such as skydns.local")
         }
         own = Tenant(.default, domain: first)
         for domain in domains { Self.add(domain, to: &own) }
@@ -28,7 +28,7 @@ struct TenantSettings: Sendable {
         let domain = try ServeSettings.name(text, place)
         guard !domain.isRoot else {
             throw UserError(
-                what: place, why: "the root is nobody's domain", remedy: "write a name like skydns.local")
+                what: place, why: "the DNS root cannot be used as a domain", remedy: "use a name such as skydns.local")
         }
         return domain
     }
@@ -40,8 +40,8 @@ struct TenantSettings: Sendable {
         let domain = try Self.domain(text, place)
         guard let owner = ([own] + others).first(where: { $0.domains.contains(domain) }) else { return domain }
         throw UserError(
-            what: place, why: "\(domain) is a domain of the namespace \(owner.namespace) already",
-            remedy: "write one that has no other names, like consul")
+            what: place, why: "\(domain) is already a domain of the namespace \(owner.namespace)",
+            remedy: "use a separate domain, such as consul")
     }
 
     private static func add(_ domain: OwnerName, to tenant: inout Tenant) {
@@ -56,19 +56,20 @@ struct TenantSettings: Sendable {
             try namespace.checkName()
         } catch {
             throw UserError(
-                what: place, why: "\(PlainText.quoted(namespace.tenant)) cannot be a namespace",
-                remedy: "write a name without control characters, of 1024 bytes at most")
+                what: place, why: "\(PlainText.quoted(namespace.tenant)) is not a valid namespace name",
+                remedy: "use at most 1024 bytes and no control characters")
         }
         if namespace == .default {
             guard !own.domains.contains(domain) else { return }
             throw UserError(
-                what: place, why: "\(domain) is given to the default namespace, whose domains --domain names",
-                remedy: "write --domain \(domain.textWithoutFinalDot)")
+                what: place,
+                why: "\(domain) is assigned to the default namespace, which takes its domains from --domain",
+                remedy: "use --domain \(domain.textWithoutFinalDot)")
         }
         if let owner = ([own] + others).first(where: { $0.namespace != namespace && $0.domains.contains(domain) }) {
             throw UserError(
-                what: place, why: "\(domain) is given to the namespaces \(owner.namespace) and \(namespace)",
-                remedy: "give each a domain of its own")
+                what: place, why: "\(domain) is assigned to both of the namespaces \(owner.namespace) and \(namespace)",
+                remedy: "give each namespace its own domain")
         }
         if let number = others.firstIndex(where: { $0.namespace == namespace }) {
             Self.add(domain, to: &others[number])
@@ -85,7 +86,7 @@ struct TenantSettings: Sendable {
         } else {
             throw UserError(
                 what: values.place(RegistrySettings.namespaceClients.spec.name),
-                why: "the namespace \(PlainText.quoted(given.namespace.tenant)) has no domain that they could ask for",
+                why: "the namespace \(PlainText.quoted(given.namespace.tenant)) has no DNS domain",
                 remedy: "add --namespace-domain \(given.namespace)=NAME")
         }
     }
@@ -115,7 +116,7 @@ struct NamespaceClients: Sendable {
 
 extension ValueForm where Value == NamespaceDomain {
     static let namespaceDomain = ValueForm(
-        noun: "a namespace and its domain", example: "NS=DOMAIN like team=team.example"
+        noun: "a namespace and a domain", example: "NS=DOMAIN such as team=team.example"
     ) { text in
         parts(text).map { NamespaceDomain(namespace: Namespace($0), domain: $1) }
     }
@@ -123,7 +124,7 @@ extension ValueForm where Value == NamespaceDomain {
 
 extension ValueForm where Value == NamespaceClients {
     static let namespaceClients = ValueForm(
-        noun: "a namespace and a network", example: "NS=CIDR like team=10.0.0.0/8"
+        noun: "a namespace and a network", example: "NS=CIDR such as team=10.0.0.0/8"
     ) { text in
         guard let (namespace, network) = parts(text), let network = NetworkText.parse(network),
             let clients = ClientNetwork(octets: network.octets, prefixLength: network.prefixLength)
@@ -137,6 +138,10 @@ extension ValueForm {
     fileprivate static func parts(_ text: String) -> (String, String)? {
         guard let sign = text.lastIndex(of: "=") else { return nil }
         let (before, behind) = (text[..<sign], text[text.index(after: sign)...])
+        // "a=a.test b=b.test" is a list without its comma, not a namespace called "a=a.test b".
+        if let first = before.firstIndex(of: "="), before[first...].contains(where: { $0.isWhitespace || $0 == ";" }) {
+            return nil
+        }
         return before.isEmpty || behind.isEmpty ? nil : (String(before), String(behind))
     }
 }

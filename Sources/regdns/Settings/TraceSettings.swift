@@ -1,15 +1,17 @@
+import NIOHTTP1
+
 /// The settings of `--traces`.
 enum TraceSettings {
     static let flags = RegistryAddresses.Flags(
-        "traces", whose: "its", variables: [DropInVariable("OTEL_EXPORTER_OTLP_ENDPOINT")],
-        help: "Collector that is told of HTTP requests, by OTLP over HTTP, like http://127.0.0.1:4318.")
+        "traces", product: "OTLP", variables: OpenTelemetryVariables.collector,
+        help: "OTLP/HTTP collector that receives traces of HTTP requests, such as http://127.0.0.1:4318.")
     static let service = Setting(
         "traces-service", "NAME", .text, default: "regdns", variables: [DropInVariable("OTEL_SERVICE_NAME")],
-        help: "Name of this service in traces.")
+        help: "Service name in exported traces.")
     static let sample = Setting(
-        "traces-sample", "SHARE", .share, default: "1",
-        variables: [DropInVariable("OTEL_TRACES_SAMPLER_ARG", lenient: true)],
-        help: "Share of the traces that begin here and are told, 0 to 1. Others' traces are told as they ask for.")
+        "traces-sample", "RATIO", .share, default: "1",
+        variables: OpenTelemetryVariables.ratio,
+        help: "Sampling ratio for root spans, from 0 to 1. Requests with a traceparent header follow their parent.")
 
     static let all = [flags.urls.spec] + flags.others + [service.spec, sample.spec]
 }
@@ -20,14 +22,62 @@ struct TraceChoice: Sendable {
     let service: String
     /// 0 to 1.
     let sample: Double
+    /// Whether a `traceparent` header decides if a request is sampled, instead of `sample`.
+    let followsParent: Bool
+    /// Appended to the collector's URL.
+    let path: String
+    /// Sent with each export.
+    let headers: HTTPHeaders
 
-    /// Nil when nobody is.
-    init?(_ values: SettingValues) throws(UserError) {
-        guard let addresses = try RegistryAddresses(TraceSettings.flags, values, example: "http://127.0.0.1:4318")
-        else { return nil }
+    /// Nil when tracing is off. Problems with `OTEL_*` variables are added to `warnings` instead of thrown.
+    init?(_ values: SettingValues, warnings: inout [String]) throws(UserError) {
+        let variables = values.openTelemetry
+        let urls = TraceSettings.flags.urls.spec
+        if values.entry(urls.name) == nil, let warning = variables.unsupportedTransport { warnings.append(warning) }
+        guard let addresses = try Self.addresses(values, warnings: &warnings) else { return nil }
         self.addresses = addresses
         service = values.value(TraceSettings.service) ?? "regdns"
         sample = values.value(TraceSettings.sample) ?? 1
+
+        let ratio = TraceSettings.sample.spec
+        let usesSampler = values.isForeign(ratio) || values.entry(ratio.name)?.origin == .byDefault
+        followsParent = !(usesSampler && variables.samplerIgnoresParent)
+        if usesSampler, let warning = variables.unsupportedSampler { warnings.append(warning) }
+
+        if values.entry(urls.name)?.origin == .variable(OpenTelemetryVariables.tracesEndpoint) {
+            path = addresses.servers.contains { $0.prefix.isEmpty } ? "/" : ""
+        } else {
+            path = "/v1/traces"
+        }
+        // The headers usually hold credentials, so they go only to the collector that they were set for.
+        headers = values.isForeign(urls) ? variables.headers(warnings: &warnings) : [:]
+        if !values.isForeign(urls), let name = variables.option("HEADERS")?.name {
+            warnings.append("\(name) has no effect: it applies only to \(OpenTelemetryVariables.endpoint)")
+        }
+    }
+
+    private static func addresses(
+        _ values: SettingValues, warnings: inout [String]
+    ) throws(UserError) -> RegistryAddresses? {
+        let flags = TraceSettings.flags
+        var values = values
+        if values.isForeign(flags.urls.spec), values.list(flags.urls).contains(where: { $0.hasPrefix("https://") }) {
+            let files = [
+                (flags.authority, "CERTIFICATE"), (flags.certificate, "CLIENT_CERTIFICATE"), (flags.key, "CLIENT_KEY"),
+            ]
+            for (setting, option) in files where values.entry(setting.spec.name) == nil {
+                guard let variable = values.openTelemetry.option(option) else { continue }
+                let entry = SettingValues.Entry(text: variable.text, origin: .variable(variable.name))
+                values.replace(setting.spec.name, by: entry)
+            }
+        }
+        do {
+            return try RegistryAddresses(flags, values, example: "http://127.0.0.1:4318")
+        } catch {
+            guard error.what.hasPrefix(OpenTelemetryVariables.prefix) else { throw error }
+            warnings.append("\(error.place); tracing is off")
+            return nil
+        }
     }
 
     static func warnings(_ values: SettingValues) -> [String] {
@@ -39,7 +89,7 @@ struct TraceChoice: Sendable {
 }
 
 extension ValueForm where Value == Double {
-    static let share = ValueForm(noun: "a share", example: "a number from 0 to 1 like 0.05") { text in
+    static let share = ValueForm(noun: "a ratio", example: "a number from 0 to 1, such as 0.05") { text in
         Double(text).flatMap { 0...1 ~= $0 ? $0 : nil }
     }
 }

@@ -10,46 +10,47 @@ struct ValueForm<Value: Sendable>: Sendable {
 }
 
 extension ValueForm where Value == String {
-    static let text = ValueForm(noun: "a text", example: "any text") { $0 }
-    static let claimValue = ValueForm(noun: "a claim value", example: "the exact string that tokens carry") {
+    static let text = ValueForm(noun: "a string", example: "any string") { $0 }
+    static let claimValue = ValueForm(noun: "a claim value", example: "the exact string in the token") {
         $0.isEmpty ? nil : $0
     }
-    static let path = ValueForm(noun: "a path", example: "the path of a file or folder") { $0.isEmpty ? nil : $0 }
+    static let path = ValueForm(noun: "a path", example: "the path of a file or directory") { $0.isEmpty ? nil : $0 }
     /// The kernel's names have at most 15 octets.
-    static let interface = ValueForm(noun: "a network interface", example: "its name like eth0") { name in
+    static let interface = ValueForm(noun: "a network interface", example: "an interface name such as eth0") { name in
         (1...15).contains(name.utf8.count) && !name.contains { $0 == "/" || $0.isWhitespace } ? name : nil
     }
     static let url = ValueForm(noun: "a URL", example: "scheme://host:port") { $0.isEmpty ? nil : $0 }
 
     static func choice(_ words: String...) -> ValueForm {
-        ValueForm(noun: "one of its words", example: words.joined(separator: ", ")) { words.contains($0) ? $0 : nil }
+        let choices = words.dropLast().joined(separator: ", ") + " or " + (words.last ?? "")
+        return ValueForm(noun: "a valid choice", example: choices) { words.contains($0) ? $0 : nil }
     }
 }
 
 extension ValueForm where Value == ListenChoice {
     static let listen = ValueForm(
-        noun: "an address to listen on", example: "IP:PORT like 127.0.0.1:5354 or [::]:53, or off",
+        noun: "a listen address", example: "IP:PORT such as 127.0.0.1:5354 or [::]:53, or off",
         read: ListenChoice.parse)
 }
 
 extension ValueForm where Value == SocketEndpoint {
-    static let endpoint = ValueForm(noun: "an address", example: "IP:PORT like 10.0.0.1:7946") {
+    static let endpoint = ValueForm(noun: "an address", example: "IP:PORT such as 10.0.0.1:7946") {
         SocketEndpoint.parse($0)
     }
 }
 
 extension ValueForm where Value == NetworkText {
     static let network = ValueForm(
-        noun: "a network", example: "an address and a prefix length like 10.0.0.0/8", read: NetworkText.parse)
+        noun: "a network", example: "CIDR notation such as 10.0.0.0/8", read: NetworkText.parse)
 }
 
 extension ValueForm where Value == Duration {
     static let duration = ValueForm(
-        noun: "a duration", example: "a number with a unit like 30s, 1m30s, 500ms or 2h", read: DurationText.parse)
+        noun: "a duration", example: "a number with a unit, such as 30s, 1m30s, 500ms or 2h", read: DurationText.parse)
 }
 
 extension ValueForm where Value == Bool {
-    static let boolean = ValueForm(noun: "a yes or no", example: "true or false") { text in
+    static let boolean = ValueForm(noun: "a boolean", example: "true or false") { text in
         switch text.lowercased() {
         case "true", "t", "yes", "on", "1": true
         case "false", "f", "no", "off", "0": false
@@ -61,14 +62,15 @@ extension ValueForm where Value == Bool {
 extension ValueForm where Value == Int {
     static func integer(_ range: ClosedRange<Int>) -> ValueForm {
         let span =
-            range.upperBound == .max ? "\(range.lowerBound) or more" : "\(range.lowerBound) to \(range.upperBound)"
-        return ValueForm(noun: "a whole number in its range", example: "a number, \(span)") { text in
+            range.upperBound == .max
+            ? "of \(range.lowerBound) or more" : "from \(range.lowerBound) to \(range.upperBound)"
+        return ValueForm(noun: "a valid number", example: "an integer \(span)") { text in
             Int(text).flatMap { range.contains($0) ? $0 : nil }
         }
     }
 
     /// Seconds of a DNS TTL: a number, or a duration of whole seconds.
-    static let seconds = ValueForm(noun: "a number of seconds", example: "whole seconds like 3600, or 1h") { text in
+    static let seconds = ValueForm(noun: "a number of seconds", example: "whole seconds, such as 3600 or 1h") { text in
         let limit = Int(Int32.max)
         if let number = Int(text) { return (0...limit).contains(number) ? number : nil }
         guard let duration = DurationText.parse(text), duration.components.attoseconds == 0,

@@ -60,12 +60,16 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         if let parent = head.headers[.traceParent].flatMap(TraceParent.init) {
             let state = head.headers[.traceState].flatMap { $0.utf8.count <= 512 ? $0 : nil }
             return RequestTrace(
-                trace: parent.trace, span: span, parent: parent.span, state: state, isSampled: parent.isSampled)
+                trace: parent.trace, span: span, parent: parent.span, state: state,
+                isSampled: choice.followsParent ? parent.isSampled : isSampled(parent.trace))
         }
         let trace = UInt128.random(in: 1 ... .max, using: &random)
-        // The random octets decide, so that others who sample so choose the same traces.
-        let place = Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53)
-        return RequestTrace(trace: trace, span: span, parent: nil, state: nil, isSampled: place < choice.sample)
+        return RequestTrace(trace: trace, span: span, parent: nil, state: nil, isSampled: isSampled(trace))
+    }
+
+    /// Decides by the random bits of the trace ID, so that other ratio samplers choose the same traces.
+    private func isSampled(_ trace: UInt128) -> Bool {
+        Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53) < choice.sample
     }
 
     func end(_ request: TracedRequest) {
@@ -124,9 +128,10 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         let (agent, server) = agents[failures.load(ordering: .relaxed) % agents.count]
         let headers = ["Content-Type": "application/json", "User-Agent": "regdns/\(Version.number)"]
         var request = HTTPRequest(
-            .POST, server.prefix + "/v1/traces", headers: .init(headers.map { ($0.key, $0.value) }),
+            .POST, server.prefix + choice.path, headers: .init(headers.map { ($0.key, $0.value) }),
             body: spans.document(batch).serialized())
         request.credentials = server.credentials
+        for (name, value) in choice.headers { request.credentials.replaceOrAdd(name: name, value: value) }
         request.waits.whole = Self.patience
         do {
             let reply = try await agent.send(request)

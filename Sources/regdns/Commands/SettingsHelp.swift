@@ -1,0 +1,69 @@
+import ArgumentParser
+
+/// Help text for `serve` and `check-config`, the commands that take every setting.
+enum SettingsHelp {
+    static let precedence = """
+        Each setting can be a flag (--data-dir), an environment variable (REGDNS_DATA_DIR) or a key in the \
+        configuration file (data-dir). Flags override REGDNS_ variables, which override the variables of Amalgam8, \
+        SkyDNS and OpenTelemetry, which override the file. With --store etcd, the SkyDNS configuration in \
+        /<path-prefix>/config overrides all of these.
+
+        Settings marked as reloadable are read again from the file on SIGHUP; the others need a restart. Where a value \
+        is shown with "…", repeat the flag or separate values with commas. Write durations as 500ms, 30s, 1m30s or 2h.
+        """
+
+    /// The one-screen help for `-h`, or nil if the command line does not request it. `--help` lists every setting.
+    static func summary(for arguments: [String]) -> String? {
+        guard arguments.contains("-h"), !arguments.contains("--help") else { return nil }
+        return switch arguments.first {
+        case ServeCommand.configuration.commandName: serveSummary
+        case CheckConfigCommand.configuration.commandName: checkConfigSummary
+        default: nil
+        }
+    }
+
+    static let serveSummary = """
+        OVERVIEW: \(ServeCommand.configuration.abstract)
+
+        USAGE: regdns serve [<options>]
+
+        COMMON OPTIONS:
+          --config <FILE>       Read settings from a YAML file.
+          --dns <IP:PORT>       DNS listen address. \(shownDefault(ListenerSettings.dns.spec))
+          --http <IP:PORT>      HTTP API and dashboard. \(shownDefault(ListenerSettings.http.spec))
+          --etcd <IP:PORT>      etcd API, or off. \(shownDefault(ListenerSettings.etcd.spec))
+          --domain <NAME>       DNS domain for services. \(shownDefault(AnswerSettings.domain.spec))
+          --forward <IP:PORT>   Upstream servers, or off. \(shownDefault(ForwardSettings.forward.spec))
+          --zones <DIR>         Serve the zone files in this directory.
+          --data-dir <DIR>      Persist the registry here. \(shownDefault(StoreSettings.dataDirectory.spec))
+          --auth <MODE>         Authentication: none, trusted or jwt. \(shownDefault(AccessSettings.auth.spec))
+          --gossip <IP:PORT>    Enable clustering on this address.
+          --join <HOST:PORT>    Join the cluster through this member.
+          --log-level <LEVEL>   Minimum level to log. \(shownDefault(OperationSettings.logLevel.spec))
+
+        EXAMPLES:
+          \(ServeCommand.examples.standalone)
+          \(ServeCommand.examples.cluster)
+
+        Run 'regdns serve --help' for all \(SettingTable.all.count) settings.
+        """
+
+    static let checkConfigSummary = """
+        OVERVIEW: \(CheckConfigCommand.configuration.abstract)
+
+        USAGE: regdns check-config [<options>]
+
+        OPTIONS:
+          --config <FILE>         Read settings from a YAML file.
+          --output <table|json>   Output format.
+          --template              Print a commented configuration file and exit.
+
+        EXAMPLES:
+          \(CheckConfigCommand.examples.check)
+          \(CheckConfigCommand.examples.template)
+
+        Every flag of 'regdns serve' works too; 'regdns check-config --help' lists them.
+        """
+
+    private static func shownDefault(_ spec: SettingSpec) -> String { "(default: \(spec.shownDefault ?? "none"))" }
+}
