@@ -48,6 +48,9 @@ struct SkyDNSMessageTests {
         Case(#"{"port":9223372036854775807}"#, Registration(host: .none, port: .max)),
         Case(#"{"ttl":4294967295}"#, Registration(host: .none, ttl: .max)),
         Case(#"{"text":"\ud83d\ude00\ud800x"}"#, Registration(host: .none, text: "\u{1f600}\u{fffd}x")),
+        Case(
+            #"{"port":"80","priority":"5","weight":"7","ttl":"30","targetstrip":"1"}"#,
+            Registration(host: .none, port: 80, priority: 5, weight: 7, ttl: 30, targetStrip: 1)),
         Case("{}", Registration(host: .none)),
         Case("null", Registration(host: .none)),
         // Numbers: no fraction, no exponent, no overflow, no sign for unsigned ones.
@@ -59,7 +62,10 @@ struct SkyDNSMessageTests {
         Case(#"{"ttl":-0}"#, nil),
         Case(#"{"ttl":1.5}"#, nil),
         Case(#"{"weight":true}"#, nil),
-        Case(#"{"port":"80"}"#, nil),
+        Case(#"{"port":"http"}"#, nil),
+        Case(#"{"port":""}"#, nil),
+        Case(#"{"port":"8.0"}"#, nil),
+        Case(#"{"ttl":"-1"}"#, nil),
         Case(#"{"port":01}"#, nil),
         Case(#"{"port":+1}"#, nil),
         // Wrong types make all of it unreadable, wherever they stand.

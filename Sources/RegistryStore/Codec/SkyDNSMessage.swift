@@ -5,6 +5,8 @@ package import JSON
 /// Reading follows Go's `encoding/json` into SkyDNS's struct: names match without regard to letter case, unknown
 /// fields are ignored, `null` leaves the default, a wrong type makes the whole value unreadable. The further fields are
 /// unknown to SkyDNS, so a wrong type among them only makes the value a plain one, without `instance`.
+///
+/// Unlike SkyDNS, integer fields also accept a quoted integer, as templates and shell scripts often write them.
 package enum SkyDNSMessage {
     /// The `origin` of values that an etcd client wrote with a `service` field of its own.
     package static let etcdOrigin = "etcd"
@@ -119,14 +121,16 @@ struct SkyDNSValue {
         case .weight: registration.weight = try Self.whole(value, field, start)
         case .text: registration.text = try Self.expect(value.stringValue, "a string", field, start)
         case .mail: registration.mail = try Self.expect(value.boolValue, "true or false", field, start)
-        case .ttl: registration.ttl = try Self.expect(value.uint32Value, "a whole number of 32 bits", field, start)
+        case .ttl:
+            registration.ttl = try Self.expect(
+                value.unquotingInteger.uint32Value, "an unsigned 32-bit integer", field, start)
         case .targetstrip: registration.targetStrip = try Self.whole(value, field, start)
         case .group: registration.group = try Self.expect(value.stringValue, "a string", field, start)
         }
     }
 
     private static func whole(_ value: JSONValue, _ field: Field, _ offset: Int) throws(JSONError) -> Int {
-        Int(try expect(value.int64Value, "a whole number", field, offset))
+        Int(try expect(value.unquotingInteger.int64Value, "an integer", field, offset))
     }
 
     private static func expect<T>(
@@ -134,6 +138,14 @@ struct SkyDNSValue {
     ) throws(JSONError) -> T {
         guard let value else { throw JSONError(offset: offset, expected: "\(expected) for \(field.rawValue)") }
         return value
+    }
+}
+
+extension JSONValue {
+    /// The number for a string that contains only an integer, such as `"80"`; any other value unchanged.
+    package var unquotingInteger: JSONValue {
+        guard let number = stringValue.flatMap({ Int64($0) }) else { return self }
+        return .number(String(number))
     }
 }
 
