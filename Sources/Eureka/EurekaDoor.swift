@@ -71,7 +71,10 @@ package struct EurekaDoor: Sendable {
                 }
             }
         }
-        routes.add(method, mount.prefix + path, isList ? operation.unlessGone : operation)
+        // Netflix's server is built on JAX-RS, which ignores a trailing slash. Amalgam8 allows one only on /apps.
+        for suffix in dialect == .netflix || path == "/apps" ? ["", "/"] : [""] {
+            routes.add(method, mount.prefix + path + suffix, isList ? operation.unlessGone : operation)
+        }
     }
 
     private func addCommonRoutes(_ mount: Mount, to routes: inout RouteTable<Operation>) {
@@ -79,10 +82,8 @@ package struct EurekaDoor: Sendable {
             try await changes.register(request)
             return HTTPAnswer(status: .noContent)
         }
-        for path in ["/apps", "/apps/"] {
-            add(.get, path, "ListApplications", mount, isList: true, to: &routes) { request throws(APIError) in
-                try await lists.all(request)
-            }
+        add(.get, "/apps", "ListApplications", mount, isList: true, to: &routes) { request throws(APIError) in
+            try await lists.all(request)
         }
         add(.get, "/apps/{app}", "GetApplication", mount, isList: true, to: &routes) { request throws(APIError) in
             let services = changes.services(request)

@@ -171,6 +171,18 @@ struct NetflixTests {
         #expect(await bench.ask(.put, "/eureka/apps/WEB/i2/metadata?a=1").status == .notFound)
     }
 
+    @Test("a trailing slash is ignored", arguments: ["/eureka", "/eureka/v2"])
+    func trailingSlash(prefix: String) async throws {
+        let bench = try EurekaBench()
+        try await bench.register("WEB", "i1")
+        for path in ["apps/WEB/", "apps/WEB/i1/", "apps/delta/", "instances/i1/"] {
+            #expect(await bench.ask(.get, "\(prefix)/\(path)").status == .ok, "\(path)")
+        }
+        #expect(await bench.ask(.put, "\(prefix)/apps/WEB/i1/").status == .ok)
+        #expect(await bench.ask(.delete, "\(prefix)/apps/WEB/i1/").status == .ok)
+        #expect(await bench.ask(.get, "\(prefix)/apps/WEB/").status == .notFound)
+    }
+
     @Test("applications are one whatever the letter case, and vips are found")
     func lists() async throws {
         let bench = try EurekaBench()

@@ -134,7 +134,6 @@ struct TenantRoutesTests {
     private static var eurekaQuestions: [String: [Question]] {
         let common: [(route: String, path: String, body: String?)] = [
             ("POST /apps/{app}", "/apps/web", eurekaInstance), ("GET /apps", "/apps", nil),
-            ("GET /apps/", "/apps/", nil),
             ("GET /apps/{app}", "/apps/web", nil), ("GET /apps/{app}/{id}", "/apps/web/ID", nil),
             ("PUT /apps/{app}/{id}", "/apps/web/ID", nil), ("DELETE /apps/{app}/{id}", "/apps/web/ID", nil),
             ("PUT /apps/{app}/{id}/status", "/apps/web/ID/status?value=DOWN", nil),
@@ -149,7 +148,11 @@ struct TenantRoutesTests {
         for prefix in ["/eureka", "/eureka/v2", "/api/eureka/{token}/v2", "/api/eureka//v2"] {
             for (route, path, body) in prefix.hasPrefix("/api") ? common : common + netflix {
                 let place = prefix.replacing("{token}", with: "mine")
-                questions[route.replacing(" ", with: " \(prefix)")] = [Question(path: place + path, body: body)]
+                let pattern = route.replacing(" ", with: " \(prefix)")
+                questions[pattern] = [Question(path: place + path, body: body)]
+                guard !prefix.hasPrefix("/api") || path == "/apps" else { continue }
+                let slashed = path.contains("?") ? path.replacing("?", with: "/?") : path + "/"
+                questions[pattern + "/"] = [Question(path: place + slashed, body: body)]
             }
         }
         return questions
