@@ -1,6 +1,6 @@
 /// A file that a zone file includes: where it is, and who reads it.
 package enum IncludedFile {
-    /// Why a file cannot be read, in words that follow "this one".
+    /// Why a file cannot be read, in words that follow "it".
     package struct Unreadable: Error, Hashable, Sendable {
         package var why: String
 
@@ -13,7 +13,7 @@ package enum IncludedFile {
 
     /// For zone files that stand alone.
     package static let none: @Sendable (String, Int) throws(Unreadable) -> [UInt8] = { _, _ throws(Unreadable) in
-        throw Unreadable(why: "may not be included here")
+        throw Unreadable(why: "cannot be included here")
     }
 
     /// The most files that are open at a time, each included by the one before.

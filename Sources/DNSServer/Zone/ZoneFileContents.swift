@@ -56,35 +56,40 @@ extension ZoneFileParser {
     mutating func finish() throws(ZoneFileProblem) -> Zone {
         let start = Place(file: 0, line: 1)
         guard let (origin, soa, _) = contents.soa else {
-            throw problem("file", "", "an SOA record: a zone begins with one", at: start)
+            throw problem("SOA record", "", "an SOA record at the start of the zone", at: start)
         }
         var rrsets: [Zone.RRset] = []
         rrsets.reserveCapacity(contents.owners.count)
         var hasServers = false
+        let doubledOrigin = origin.isRoot ? nil : try? OwnerName(origin.description + origin.description)
         for owner in contents.owners {
             guard owner.name.isSubdomain(of: origin) else {
                 if let first = owner.sets.first {
-                    let expected = "a name in the zone \(origin); its records are left out"
+                    let expected = "a name in the zone \(origin); skipping its records"
                     warn("owner", owner.name.description, expected, at: first.place)
                 }
                 continue
+            }
+            if let doubledOrigin, owner.name.isSubdomain(of: doubledOrigin), let first = owner.sets.first {
+                let expected = "a name that does not repeat the zone name; a trailing dot may be missing"
+                warn("owner", owner.name.description, expected, at: first.place)
             }
             try checkAliases(owner, origin: origin)
             for set in owner.sets {
                 if set.type == .ns, owner.name == origin { hasServers = true }
                 if set.ttlsDiffer {
                     warn(
-                        "TTL", "\(owner.name) \(set.type)", "one TTL per RRset; \(set.ttl) is used", at: set.place)
+                        "TTL", "\(owner.name) \(set.type)", "one TTL per RRset; using \(set.ttl)", at: set.place)
                 }
                 var rdata = Self.distinct(set.rdata, type: set.type)
                 if set.type == .dname, rdata.count > 1 {
-                    warn("type", "DNAME", "one DNAME record at \(owner.name); the first is used", at: set.place)
+                    warn("type", "DNAME", "only one DNAME record at \(owner.name); using the first", at: set.place)
                     rdata.removeSubrange(1...)
                 }
                 rrsets.append(Zone.RRset(owner: owner.name, type: set.type, ttl: set.ttl, rdata: rdata))
             }
         }
-        if !hasServers { warn("file", "\(origin)", "NS records at the zone's apex", at: start) }
+        if !hasServers { warn("zone", "\(origin)", "NS records at the zone apex", at: start) }
         return Zone(origin: origin, soa: soa, rrsets: rrsets, warnings: warnings)
     }
 
@@ -92,15 +97,15 @@ extension ZoneFileParser {
     private func checkAliases(_ owner: ZoneFileContents.Owner, origin: OwnerName) throws(ZoneFileProblem) {
         guard let alias = owner.sets.first(where: { $0.type == .cname }) else { return }
         guard owner.name != origin else {
-            throw problem("type", "CNAME", "no CNAME at the zone's apex", at: alias.place)
+            throw problem("type", "CNAME", "no CNAME at the zone apex", at: alias.place)
         }
         guard Self.distinct(alias.rdata, type: .cname).count == 1 else {
-            throw problem("type", "CNAME", "one CNAME record at \(owner.name)", at: alias.place)
+            throw problem("type", "CNAME", "only one CNAME record at \(owner.name)", at: alias.place)
         }
         for other in owner.sets where ![.cname, .rrsig, .nsec, .key].contains(other.type) {
             let isLater = (other.place.file, other.place.line) > (alias.place.file, alias.place.line)
             throw problem(
-                "type", "\(other.type)", "no other data beside the CNAME of \(owner.name)",
+                "type", "\(other.type)", "no other records at \(owner.name), which has a CNAME",
                 at: isLater ? other.place : alias.place)
         }
     }

@@ -8,26 +8,28 @@ extension ZoneFileParser {
         switch name {
         case "$ORIGIN":
             guard tokens.count == 2 else { throw problem(name, last, "one domain name") }
+            try checkTrailingDot(ofApex: tokens[1], field: name)
             origin = try readName(tokens[1], field: name)
+            isDefaultOrigin = false
         case "$TTL":
-            guard tokens.count == 2 else { throw problem(name, last, "one time such as 3600 or 1h") }
+            guard tokens.count == 2 else { throw problem(name, last, "one duration such as 3600 or 1h") }
             defaultTTL = try readTTL(tokens[1], field: name)
         case "$DATE":
             // When a secondary wrote the file: BIND takes it, and counts nothing from it for a zone of its own.
-            guard tokens.count == 2 else { throw problem(name, last, "one time as YYYYMMDDHHmmSS") }
+            guard tokens.count == 2 else { throw problem(name, last, "one timestamp as YYYYMMDDHHmmSS") }
         case "$INCLUDE": try include(tokens, open)
         case "$GENERATE": try generate(tokens)
-        default: throw problem("control entry", name, "$ORIGIN, $TTL, $INCLUDE or $GENERATE")
+        default: throw problem("directive", name, "$ORIGIN, $TTL, $INCLUDE or $GENERATE")
         }
     }
 
     /// `$INCLUDE file [origin]` (RFC 1035 §5.1). Origin and owner are afterwards what they were; a `$TTL` stays.
     private mutating func include(_ tokens: [TextToken], _ open: IncludedFile.Reader) throws(ZoneFileProblem) {
         guard (2...3).contains(tokens.count) else {
-            throw problem("$INCLUDE", tokens.last?.text ?? "", "a file, and perhaps a domain name")
+            throw problem("$INCLUDE", tokens.last?.text ?? "", "a file name and an optional origin")
         }
         guard depth < IncludedFile.depthMax else {
-            throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.depthMax) files within each other")
+            throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.depthMax) levels of nested includes")
         }
         guard files.count < IncludedFile.countMax else {
             throw problem("$INCLUDE", tokens[1].text, "at most \(IncludedFile.countMax) files")
@@ -39,7 +41,7 @@ extension ZoneFileParser {
         do {
             octets = try open(path, octetsLeft)
         } catch {
-            throw problem("$INCLUDE", path, "a file that can be read; this one \(error.why)")
+            throw problem("$INCLUDE", path, "a readable file, but it \(error.why)")
         }
         files.append(path)
         place = Place(file: files.count - 1, line: 1)
@@ -58,19 +60,19 @@ extension ZoneFileParser {
             throw problem("$GENERATE", tokens[1].text, "a range such as 1-254 or 0-10/2")
         }
         guard numbers.count <= Self.recordsMax - contents.recordCount else {
-            throw problem("$GENERATE", tokens[1].text, "at most \(Self.recordsMax) records in a file")
+            throw problem("$GENERATE", tokens[1].text, "at most \(Self.recordsMax) records in a zone")
         }
         var rest = tokens[3...]
         let ttl = try readTTLAndClass(&rest)
         let type = try readType(&rest)
         guard rest.count == 1, let data = rest.first else {
-            throw problem("$GENERATE", rest.last?.text ?? "", "the data as one item, in quotes if it has blanks")
+            throw problem("$GENERATE", rest.last?.text ?? "", "the data as one token, quoted if it contains spaces")
         }
         let ownerText = try generatedText(tokens[2])
         let dataText = try generatedText(data)
         for number in stride(from: numbers.first, through: numbers.last, by: numbers.step) {
             guard let owner = ownerText.octets(for: number), let data = dataText.octets(for: number) else {
-                throw problem("$GENERATE", "\(number)", "a number of up to 31 bits when the offset is added")
+                throw problem("$GENERATE", "\(number)", "a number that fits in 31 bits after adding the offset")
             }
             try count(octets: owner.count + data.count)
             let index = try ownerIndex(TextToken(octets: owner[...]))
@@ -90,7 +92,7 @@ extension ZoneFileParser {
         var tokens: [TextToken] = []
         var lexer = MasterFileLexer(data)
         guard (try? lexer.next(into: &tokens)) != nil else {
-            throw problem("$GENERATE", TextToken(octets: data[...]).text, "closed quotes and parentheses")
+            throw problem("$GENERATE", TextToken(octets: data[...]).text, "balanced quotes and parentheses")
         }
         return tokens
     }

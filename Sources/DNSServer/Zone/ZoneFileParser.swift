@@ -30,6 +30,8 @@ package struct ZoneFileParser {
     var contents = ZoneFileContents()
     var warnings: [ZoneFileProblem] = []
     var origin: OwnerName
+    /// True until the first `$ORIGIN`, while `origin` comes from the file name or the caller.
+    var isDefaultOrigin = true
     var defaultTTL: UInt32?
     private var lastTTL: UInt32?
     var lastOwner: Int?
@@ -79,7 +81,7 @@ package struct ZoneFileParser {
     /// Notes octets that were read or generated; an error when there are too many.
     mutating func count(octets: Int) throws(ZoneFileProblem) {
         guard octets <= octetsLeft else {
-            throw problem("file", "\(octetsRead + octets) octets", "at most \(Self.fileOctetsMax)")
+            throw problem("zone size", "\(octetsRead + octets) bytes", "at most \(Self.fileOctetsMax)")
         }
         octetsRead += octets
     }
@@ -92,9 +94,10 @@ package struct ZoneFileParser {
         } catch {
             switch error {
             case .openQuote(let line): throw problem("entry", "\"", "a closing quote on the same line", line: line)
-            case .unbalancedParenthesis(let line): throw problem("entry", "(", "parentheses in pairs", line: line)
+            case .unbalancedParenthesis(let line): throw problem("entry", "(", "balanced parentheses", line: line)
             case .tooManyItems(let line):
-                throw problem("entry", "", "at most \(MasterFileLexer.itemsMax) items", line: line)
+                let limit = MasterFileLexer.itemsMax
+                throw problem("token count", "\(limit + 1)", "at most \(limit) per record", line: line)
             }
         }
     }
@@ -112,10 +115,11 @@ package struct ZoneFileParser {
             owner = try ownerIndex(first)
             rest = rest.dropFirst()
         }
-        guard let owner else { throw problem("owner", "", "a name: no entry comes before this one") }
+        guard let owner else { throw problem("owner", "", "a name (the first record must not be indented)") }
         lastOwner = owner
         let ttl = try readTTLAndClass(&rest)
         let type = try readType(&rest)
+        if type == .soa, !startsWithBlank { try checkTrailingDot(ofApex: first, field: "SOA owner") }
         try add(owner: owner, type: type, ttl: ttl, rdata: try readData(type, rest))
     }
 
@@ -133,7 +137,7 @@ package struct ZoneFileParser {
         guard !token.isQuoted, let type = RRType(octets: token.octets) else {
             throw problem("type", token.text, "a record type, a TTL or class IN")
         }
-        guard !type.isMeta else { throw problem("type", token.text, "a type that zones hold") }
+        guard !type.isMeta else { throw problem("type", token.text, "a record type, not a query type or meta type") }
         return type
     }
 
@@ -171,11 +175,11 @@ package struct ZoneFileParser {
     }
 
     mutating func readTTL(_ token: TextToken, field: String) throws(ZoneFileProblem) -> UInt32 {
-        let expected = "seconds up to \(Self.ttlMax), or a time such as 1h30m"
+        let expected = "at most \(Self.ttlMax) seconds, as a number or a duration such as 1h30m"
         guard let seconds = NumberText.seconds(token.octets) else { throw problem(field, token.text, expected) }
         guard seconds <= Self.ttlMax else {
             // What a TTL with its top bit set means (RFC 2181 §8).
-            warn(field, token.text, expected + "; 0 is used")
+            warn(field, token.text, expected + "; using 0")
             return 0
         }
         return seconds
@@ -183,7 +187,7 @@ package struct ZoneFileParser {
 
     mutating func add(owner: Int, type: RRType, ttl: UInt32?, rdata: [UInt8]) throws(ZoneFileProblem) {
         guard contents.recordCount < Self.recordsMax else {
-            throw problem("file", "\(contents.recordCount + 1) records", "at most \(Self.recordsMax)")
+            throw problem("zone size", "\(contents.recordCount + 1) records", "at most \(Self.recordsMax)")
         }
         var ttl = ttl ?? defaultTTL ?? lastTTL
         if type == .soa, ttl == nil, let soa = try? SOAData(rdata: rdata) {
@@ -191,7 +195,7 @@ package struct ZoneFileParser {
             defaultTTL = min(soa.minimum, Self.ttlMax)
             ttl = defaultTTL
         }
-        guard let ttl else { throw problem("TTL", "", "a TTL here, or a $TTL before") }
+        guard let ttl else { throw problem("TTL", "", "a TTL on the record or an earlier $TTL") }
         lastTTL = ttl
         if type == .soa {
             try addSOA(owner: contents.owners[owner].name, ttl: ttl, rdata: rdata)
@@ -208,11 +212,11 @@ package struct ZoneFileParser {
         }
         let isSame = RDATA.canonical(type: .soa, rdata) == RDATA.canonical(type: .soa, known.rdata)
         if !owner.isSubdomain(of: known.origin) {
-            warn("owner", owner.description, "a name in the zone \(known.origin); its records are left out")
+            warn("owner", owner.description, "a name in the zone \(known.origin); skipping its records")
         } else if owner == known.origin, isSame {
-            warn("type", "SOA", "one SOA record in a zone; this one is the same")
+            warn("type", "SOA", "only one SOA record; skipping the identical copy")
         } else {
-            throw problem("type", "SOA", "one SOA record in a zone")
+            throw problem("type", "SOA", "only one SOA record per zone")
         }
     }
 }

@@ -28,6 +28,12 @@ struct FollowedFiles: Sendable {
         return octets
     }
 
+    /// Like `read`, but decodes the text. Bytes that are not valid UTF-8 are left for the parser to judge, because they
+    /// are harmless in comments and are valid data in zone files.
+    mutating func readText(_ path: String, maxBytes: Int) throws(TextFile.ReadError) -> [UInt8] {
+        try TextDecoder.decode(read(path, maxBytes: maxBytes), invalidBytes: .keep)
+    }
+
     /// Whether one of them came, went, was written to, or is another file now.
     var haveChanged: Bool { notes.contains { path, note in FileTrace(path) != note.trace } }
 

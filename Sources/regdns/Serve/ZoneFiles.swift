@@ -45,11 +45,11 @@ final class ZoneFiles: Service, ServerPart {
     /// What is wrong with the files now.
     private var problems: [String] {
         let state = state.withLock { $0 }
-        var all = state.absence.map { ["\($0.place); its zones are served as they were"] } ?? []
+        var all = state.absence.map { ["\($0.place); still serving the previously loaded zones"] } ?? []
         all += state.complaints.map(\.line)
         all += state.selection.problems.sorted { $0.key < $1.key }.map(\.value.description)
         guard all.count > Self.shownMax else { return all }
-        return Array(all.prefix(Self.shownMax)) + ["\(all.count - Self.shownMax) more, which the log names"]
+        return Array(all.prefix(Self.shownMax)) + ["\(all.count - Self.shownMax) more (see the log)"]
     }
 
     /// Reads all files before anything is served. Only a folder that cannot be read is an error.
@@ -67,14 +67,16 @@ final class ZoneFiles: Service, ServerPart {
     static func check(_ places: ZonePlaces) throws(UserError) -> [UserError] {
         let folder = try places.folder.map { path throws(UserError) in try ZoneFolder(path, places) }
         var owners: [OwnerName: ZoneSource] = [:]
+        var warnings = folder?.complaints ?? []
         for source in (places.named.map(ZoneSource.init) + (folder?.sources ?? [])).sorted() {
             var files = FollowedFiles()
             let octets = try source.read(&files)
-            let zone = try source.parse(octets, &files).origin
-            if let owner = owners[zone] { throw source.clash(over: zone, with: owner) }
-            owners[zone] = source
+            let zone = try source.parse(octets, &files)
+            if let owner = owners[zone.origin] { throw source.clash(over: zone.origin, with: owner) }
+            owners[zone.origin] = source
+            warnings += zone.warnings.map { UserError($0, remedy: "the zone still loads") }
         }
-        return folder?.complaints ?? []
+        return warnings
     }
 
     /// As at the start, a folder that cannot be read is an error, and a file is not.
@@ -135,7 +137,7 @@ final class ZoneFiles: Service, ServerPart {
         }
         if isNews {
             let (zones, broken) = state.withLock { ($0.selection.zones.count, $0.selection.problems.count) }
-            logger.notice("zones read", metadata: ["zones": "\(zones)", "broken": "\(broken)"])
+            logger.notice("zones reloaded", metadata: ["zones": "\(zones)", "broken": "\(broken)"])
         }
         return !gone.isEmpty
     }
@@ -150,8 +152,8 @@ final class ZoneFiles: Service, ServerPart {
         let before = next.folder
         if !all, let before, folder.isEmptied(before) {
             throw UserError(
-                what: "\(places.folderPlace) \(path)", why: "another folder is there now, without zone files",
-                remedy: "bring the files back, or send SIGHUP")
+                what: "\(places.folderPlace) \(path)", why: "was replaced by a directory without zone files",
+                remedy: "restore the files, or send SIGHUP to accept the empty directory")
         }
         next.folder = folder
         next.absence = nil
@@ -162,7 +164,7 @@ final class ZoneFiles: Service, ServerPart {
         let more = folder.others.count - Self.shownMax
         let names = folder.others.prefix(Self.shownMax) + (more > 0 ? ["\(more) more"] : [])
         logger.info(
-            "not read, for they are not called as zone files",
+            "skipped files that are not named NAME.zone, db.NAME or NAME.db",
             metadata: ["folder": "\(path)", "files": "\(names.joined(separator: ", "))"])
     }
 
@@ -186,7 +188,7 @@ final class ZoneFiles: Service, ServerPart {
             return state
         }
         if let error = next.absence, error != old.absence {
-            logger.error("\(error.place); its zones are served as they were")
+            logger.error("\(error.place); still serving the previously loaded zones")
         }
         for complaint in next.complaints where !old.complaints.contains(complaint) {
             logger.warning("\(complaint.line)")

@@ -47,15 +47,15 @@ struct ZoneFolder: Sendable {
     private static func names(_ path: String, _ place: String) throws(UserError) -> [String] {
         if let kind = FileTrace(path)?.kind, kind != .folder {
             throw UserError(
-                what: "\(place) \(path)", why: "is no folder",
-                remedy: "name a folder, or the file by --zone NAME=\(path)")
+                what: "\(place) \(path)", why: "is not a directory",
+                remedy: "pass a directory, or use --zone NAME=\(path) for a single file")
         }
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path)
         } catch {
             throw UserError(
                 what: "\(place) \(path)", why: TextFile.reason(of: error),
-                remedy: "name a folder that this user may read")
+                remedy: "pass a readable directory")
         }
     }
 
@@ -89,20 +89,24 @@ struct ZoneFolder: Sendable {
         var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.looksMax).filter { holdsZone(file($0)) }
             .map { name in
                 UserError(
-                    what: file(name), why: "holds a zone and is not read, for it is not called as zone files are",
-                    remedy: "call it \(name).zone, or add --zone NAME=\(file(name))")
+                    what: file(name), why: "looks like a zone file but is skipped because of its name",
+                    remedy: "rename it to \(name).zone, or add --zone NAME=\(file(name))")
             }
         if sources.isEmpty && !hasNamed {
             list.append(
                 UserError(
-                    what: "\(place) \(path)", why: "there is no zone file",
-                    remedy: "call them NAME.zone, db.NAME or NAME.db, or name them by --zone NAME=FILE"))
+                    what: "\(place) \(path)", why: "contains no zone files",
+                    remedy: "name the files NAME.zone, db.NAME or NAME.db, or use --zone NAME=FILE"))
         }
         return list
     }
 
     private func holdsZone(_ file: String) -> Bool {
         guard FileTrace(file)?.kind == .file, let file = OpenFile(file, creating: false) else { return false }
-        return ZoneFileParser.apex(file.beginning(octets: Self.lookOctets), origin: .root) != nil
+        var decoder = TextDecoder(invalidBytes: .keep)
+        guard let text = try? decoder.decode(chunk: file.beginning(octets: Self.lookOctets), isLast: false) else {
+            return false
+        }
+        return ZoneFileParser.apex(text, origin: .root) != nil
     }
 }

@@ -77,8 +77,8 @@ struct ZoneSelection: Sendable {
 
     private static func conflict(_ source: ZoneSource, _ name: OwnerName) -> UserError {
         UserError(
-            what: source.file, why: "CNAME \(name) stands beside registered data of that name",
-            remedy: "give one of them another name")
+            what: source.file, why: "CNAME \(name) conflicts with a registered instance of the same name",
+            remedy: "rename one of them")
     }
 
     /// Says what a problem leads to, and has a zone that nobody can serve answered SERVFAIL.
@@ -88,13 +88,13 @@ struct ZoneSelection: Sendable {
     ) -> String {
         if let zone = zones[source] {
             guard case .success(let new) = reading?.zone, new.served === zone.served else {
-                return "the zone is served as it was"
+                return "still serving the previous version of the zone"
             }
-            return "the zone is served all the same"
+            return "serving the zone anyway"
         }
-        guard let apex = reading?.apex, owners[apex] == nil else { return "nothing of it is served" }
+        guard let apex = reading?.apex, owners[apex] == nil else { return "the file is not loaded" }
         if unknown[apex] == nil { unknown[apex] = previous?.unknown[apex] ?? view.prepareUnknown(apex) }
-        return "nothing of it is served: \(apex) is answered SERVFAIL"
+        return "the file is not loaded, so queries for \(apex) get SERVFAIL"
     }
 
     /// All zones for the view, in an order that does not change.

@@ -25,11 +25,11 @@ struct ZoneSource: Hashable, Sendable {
     /// The file's octets. All files that belong to the zone are read through `files`, so that they are followed.
     func read(_ files: inout FollowedFiles) throws(UserError) -> [UInt8] {
         do {
-            return try files.read(file, maxBytes: ZoneFileParser.fileOctetsMax)
+            return try files.readText(file, maxBytes: ZoneFileParser.fileOctetsMax)
         } catch {
             throw UserError(
                 what: file, why: error.why,
-                remedy: isNamed ? "name another one by --zone" : "give the file back, or take it out of the folder")
+                remedy: isNamed ? "check the path given to --zone" : "fix the file or remove it from the directory")
         }
     }
 
@@ -40,26 +40,24 @@ struct ZoneSource: Hashable, Sendable {
             found = try ZoneFileParser.parse(octets, file: file, origin: zone ?? .root) {
                 path, octetsMax throws(IncludedFile.Unreadable) in
                 do throws(TextFile.ReadError) {
-                    return try files.read(path, maxBytes: octetsMax)
+                    return try files.readText(path, maxBytes: octetsMax)
                 } catch {
                     throw IncludedFile.Unreadable(why: error.why)
                 }
             }
         } catch {
             throw UserError(
-                what: "\(error.file):\(error.line)",
-                why: "\(error.field) is \(PlainText.quoted(error.value)), expected \(error.expected)",
-                remedy: isNamed ? "mend the zone file" : "mend the zone file, or take it out of the folder")
+                error, remedy: isNamed ? "fix the zone file" : "fix the zone file or remove it from the directory")
         }
         if isNamed, let zone, found.origin != zone {
             throw UserError(
-                what: file, why: "the zone in it is \(found.origin), expected \(zone)",
-                remedy: "write --zone \(found.origin.textWithoutFinalDot)=\(file)")
+                what: file, why: "contains the zone \(found.origin), expected \(zone)",
+                remedy: "use --zone \(found.origin.textWithoutFinalDot)=\(file)")
         }
         if zone == nil, found.origin.isRoot {
             throw UserError(
-                what: file, why: "neither its name nor a $ORIGIN says which zone it holds",
-                remedy: "write --zone NAME=\(file)")
+                what: file, why: "cannot determine the zone from the file name, and there is no $ORIGIN",
+                remedy: "use --zone NAME=\(file)")
         }
         return found
     }
@@ -73,7 +71,18 @@ struct ZoneSource: Hashable, Sendable {
 
     /// The error of a file whose zone another one has.
     func clash(over zone: OwnerName, with other: ZoneSource) -> UserError {
-        UserError(what: file, why: "the zone \(zone) is in \(other.file) already", remedy: "keep one of the two")
+        UserError(
+            what: file, why: "zone \(zone) is already defined in \(other.file)", remedy: "remove one of the files")
+    }
+}
+
+extension UserError {
+    /// A problem on a line of a zone file.
+    init(_ problem: ZoneFileProblem, remedy: String) {
+        let value = problem.value.isEmpty ? "missing" : PlainText.quoted(problem.value)
+        self.init(
+            what: "\(problem.file):\(problem.line)", why: "\(problem.field) is \(value), expected \(problem.expected)",
+            remedy: remedy)
     }
 }
 

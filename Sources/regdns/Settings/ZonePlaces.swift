@@ -17,8 +17,8 @@ struct ZonePlaces: Sendable {
         for one in named {
             guard let other = files.updateValue(one.file, forKey: one.zone) else { continue }
             throw UserError(
-                what: values.place("zone"), why: "\(one.zone) is given \(other) and \(one.file)",
-                remedy: "name one file for each zone")
+                what: values.place("zone"), why: "zone \(one.zone) has two files, \(other) and \(one.file)",
+                remedy: "pass one file per zone")
         }
     }
 
@@ -33,7 +33,7 @@ struct NamedZone: Hashable, Sendable {
 
 extension ValueForm where Value == NamedZone {
     static let namedZone = ValueForm(
-        noun: "a zone and its file", example: "NAME=FILE like example.test=/etc/bind/db.example"
+        noun: "a zone and its file", example: "NAME=FILE, such as example.test=/etc/bind/db.example"
     ) { text in
         let parts = text.split(separator: "=", maxSplits: 1)
         guard parts.count == 2, let zone = try? OwnerName(String(parts[0])) else { return nil }
