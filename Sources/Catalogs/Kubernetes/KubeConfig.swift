@@ -20,6 +20,14 @@ package struct KubeConfig: Hashable, Sendable {
         case file(String)
     }
 
+    /// The identity that requests act as, from the `as` fields of a user.
+    package struct Impersonation: Hashable, Sendable {
+        package let user: String
+        package let uid: String?
+        package let groups: [String]
+        package let extra: [String: [String]]
+    }
+
     /// A URL.
     package let server: String
     /// Whom the server's certificate must be for; nil: the host.
@@ -29,8 +37,10 @@ package struct KubeConfig: Hashable, Sendable {
     package let key: Part?
     /// Nil without any.
     package let token: Token?
+    package let impersonation: Impersonation?
 
-    package init(parsing octets: [UInt8]) throws(Fault) {
+    /// - Parameter hasOwnToken: whether the caller supplies a token, so that the user's login method does not matter.
+    package init(parsing octets: [UInt8], hasOwnToken: Bool = false) throws(Fault) {
         let root: YAMLValue?
         do throws(YAMLError) {
             root = try YAMLReader.read(octets)
@@ -38,26 +48,31 @@ package struct KubeConfig: Hashable, Sendable {
             throw Fault(place: error.place.text, reason: error.reason)
         }
         guard let root, let current = root["current-context"]?.text else {
-            throw Fault(place: nil, reason: "names no current-context")
+            throw Fault(place: nil, reason: "current-context is not set")
         }
         let context = try root.named(current, in: "contexts", "context")
         guard let cluster = context["cluster"]?.text else {
-            throw Fault(place: context.place.text, reason: "the context \(current) names no cluster")
+            throw Fault(place: context.place.text, reason: "context \(current) has no cluster")
         }
         let server = try root.named(cluster, in: "clusters", "cluster")
         guard let url = server["server"]?.text else {
-            throw Fault(place: server.place.text, reason: "the cluster \(cluster) has no server")
+            throw Fault(place: server.place.text, reason: "cluster \(cluster) has no server")
         }
         if let word = server["insecure-skip-tls-verify"], word.text == "true" {
             throw Fault(
                 place: word.place.text,
-                reason: "asks for a server that nobody verifies; write its certificate-authority instead")
+                reason: "insecure-skip-tls-verify is not supported; set certificate-authority instead")
+        }
+        if let proxy = server["proxy-url"], proxy.text != nil {
+            throw Fault(
+                place: proxy.place.text,
+                reason: "proxy-url is not supported; remove it to connect directly, or go through 'kubectl proxy'")
         }
         self.server = url
         serverName = server["tls-server-name"]?.text
         authorities = server.part("certificate-authority")
         guard let name = context["user"]?.text else {
-            (certificate, key, token) = (nil, nil, nil)
+            (certificate, key, token, impersonation) = (nil, nil, nil, nil)
             return
         }
         let user = try root.named(name, in: "users", "user")
@@ -65,12 +80,34 @@ package struct KubeConfig: Hashable, Sendable {
         key = user.part("client-key")
         // As for kubectl, the file comes first: its content may change.
         token = user["tokenFile"]?.text.map { .file($0) } ?? user["token"]?.text.map { .text($0) }
-        guard token == nil, certificate == nil else { return }
+        impersonation = try Self.impersonation(of: user)
+        guard token == nil, certificate == nil, !hasOwnToken else { return }
         for way in ["exec", "auth-provider", "username"] {
             guard let place = user[way]?.place else { continue }
             throw Fault(
-                place: place.text, reason: "the user \(name) logs in by \(way), which regdns does not; give it a token")
+                place: place.text,
+                reason: "user \(name) logs in with \(way), which is not supported; "
+                    + "pass a token with --catalog-kubernetes-token-file")
         }
+    }
+
+    private static func impersonation(of user: YAMLValue) throws(Fault) -> Impersonation? {
+        let uid = try user["as-uid"]?.string(field: "as-uid")
+        let groups = try user["as-groups"]?.strings(field: "as-groups") ?? []
+        var extra: [String: [String]] = [:]
+        if let fields = user["as-user-extra"] {
+            guard case .map(let members) = fields.content else {
+                throw Fault(place: fields.place.text, reason: "as-user-extra: expected a map of lists")
+            }
+            for member in members { extra[member.key] = try member.value.strings(field: "as-user-extra") }
+        }
+        if let name = try user["as"]?.string(field: "as") {
+            return Impersonation(user: name, uid: uid, groups: groups, extra: extra)
+        }
+        guard uid == nil, groups.isEmpty, extra.isEmpty else {
+            throw Fault(place: user.place.text, reason: "as-uid, as-groups and as-user-extra require 'as' to be set")
+        }
+        return nil
     }
 }
 
@@ -85,6 +122,21 @@ extension YAMLValue {
         if case .text(let text, _) = content, !text.isEmpty { text } else { nil }
     }
 
+    /// The value of a string field; nil if it is empty.
+    fileprivate func string(field: String) throws(KubeConfig.Fault) -> String? {
+        guard case .text = content else {
+            throw KubeConfig.Fault(place: place.text, reason: "\(field): expected a string")
+        }
+        return text
+    }
+
+    fileprivate func strings(field: String) throws(KubeConfig.Fault) -> [String] {
+        guard case .list(let values) = content, values.allSatisfy({ $0.text != nil }) else {
+            throw KubeConfig.Fault(place: place.text, reason: "\(field): expected a list of strings")
+        }
+        return values.compactMap(\.text)
+    }
+
     /// One of a list of things with names.
     fileprivate func named(_ name: String, in list: String, _ member: String) throws(KubeConfig.Fault) -> YAMLValue {
         if case .list(let values)? = self[list]?.content,
@@ -92,7 +144,7 @@ extension YAMLValue {
         {
             return found
         }
-        throw KubeConfig.Fault(place: self[list]?.place.text, reason: "has no \(member) of the name \(name)")
+        throw KubeConfig.Fault(place: self[list]?.place.text, reason: "\(member) \(name) is not defined")
     }
 
     /// Data in the file wins over another file, as for kubectl.

@@ -2,6 +2,7 @@ import Basics
 import Catalogs
 import FoundationEssentials
 import HTTPClient
+import NIOHTTP1
 import TLS
 
 /// Where Kubernetes tells a pod of its API server, and gives it a token.
@@ -56,10 +57,10 @@ struct ClusterAccess: Sendable {
         let setting = KubernetesSettings.server.spec
         name = "\(values.place(setting.name)) \(text)"
         let isInCluster = text == "in-cluster"
-        let remedy = "name the server by its URL, or a kubeconfig"
+        let remedy = "pass the URL of the API server or the path of a kubeconfig"
         if isInCluster {
             guard let server = account.server else {
-                throw UserError(what: name, why: "this is no pod of Kubernetes", remedy: remedy)
+                throw UserError(what: name, why: "not running in a Kubernetes pod", remedy: remedy)
             }
             place = .server(server)
         } else if text.contains("://") {
@@ -77,13 +78,14 @@ struct ClusterAccess: Sendable {
                 CertificateFiles.File(place: values.place(KubernetesSettings.authority.spec.name), path: $0)
             } ?? (hasOwn ? ownAuthority : nil)
         if CatalogSettings.text(KubernetesSettings.token, values) != nil {
-            tokenFile = SecretFile(KubernetesSettings.token, values, remedy: "name a file that holds the token alone")
+            tokenFile = SecretFile(KubernetesSettings.token, values, remedy: "use a file that contains only the token")
         } else {
             tokenFile = isInCluster ? SecretFile(place: name, path: account.tokenFile) : nil
         }
-        if !isURL, let other = authority?.place ?? tokenFile?.place {
+        if !isURL, let other = authority?.place {
             throw UserError(
-                what: other, why: "the kubeconfig \(text) says it already", remedy: "leave it out, or name a URL")
+                what: other, why: "cannot be combined with the kubeconfig \(text)",
+                remedy: "set certificate-authority in the kubeconfig, or pass the URL of the API server")
         }
         // What is wrong ends the start.
         _ = try server()
@@ -114,7 +116,8 @@ struct ClusterAccess: Sendable {
                 server.tls = try ClientTLS(parts, protocols: ["http/1.1"])
             } catch {
                 throw UserError(
-                    what: name, why: "its \(error.part) \(error.why)", remedy: "expected: \(error.expected)")
+                    what: name, why: "the kubeconfig's \(error.part) \(error.why)", remedy: "expected \(error.expected)"
+                )
             }
             return server
         }
@@ -122,19 +125,32 @@ struct ClusterAccess: Sendable {
 
     /// What requests carry; nil: nothing.
     func token() throws(UserError) -> String? {
-        let file: SecretFile
-        switch place {
-        case .server:
-            guard let tokenFile else { return nil }
-            file = tokenFile
-        case .config(let path):
-            switch try config(path).token {
-            case nil: return nil
-            case .text(let text): return text
-            case .file(let other): file = SecretFile(place: name, path: Self.path(other, besides: path))
-            }
+        // As with kubectl's --token, an explicit token overrides the kubeconfig.
+        if let tokenFile { return try Self.token(in: tokenFile) }
+        guard case .config(let path) = place else { return nil }
+        switch try config(path).token {
+        case nil: return nil
+        case .text(let text): return PlainText.trimmed(text) { $0.isWhitespace }
+        case .file(let other): return try Self.token(in: SecretFile(place: name, path: Self.path(other, besides: path)))
         }
-        return String(decoding: try file.read(), as: UTF8.self)
+    }
+
+    private static func token(in file: SecretFile) throws(UserError) -> String {
+        String(decoding: try file.read(), as: UTF8.self)
+    }
+
+    /// The headers that authenticate a request: the bearer token and any impersonation.
+    func credentials() throws(UserError) -> HTTPHeaders {
+        var headers = HTTPHeaders()
+        if let token = try token() { headers.add(name: "Authorization", value: "Bearer \(token)") }
+        guard case .config(let path) = place, let identity = try config(path).impersonation else { return headers }
+        headers.add(name: "Impersonate-User", value: identity.user)
+        if let uid = identity.uid { headers.add(name: "Impersonate-Uid", value: uid) }
+        for group in identity.groups { headers.add(name: "Impersonate-Group", value: group) }
+        for (key, values) in identity.extra.sorted(by: { $0.key < $1.key }) {
+            for value in values { headers.add(name: "Impersonate-Extra-" + PercentEncoding.part(key), value: value) }
+        }
+        return headers
     }
 
     /// The same for all who follow this cluster, whichever way they reach it: its authority, or else its address.
@@ -164,14 +180,14 @@ struct ClusterAccess: Sendable {
         guard let server = try? server(), !server.origin.isSecure, (try? token()) != nil,
             !server.origin.isOfThisMachine
         else { return [] }
-        return ["\(name): the token goes there without encryption; write https"]
+        return ["\(name): the token is sent unencrypted; use an https:// URL"]
     }
 
     private static func server(_ text: String, _ name: String) throws(UserError) -> Server {
         guard let url = HTTPURL(text), url.query == nil else {
             throw UserError(
-                what: name, why: "\(PlainText.quoted(text)) is not the URL of a server",
-                remedy: "write one like https://10.96.0.1:443")
+                what: name, why: "\(PlainText.quoted(text)) is not a valid server URL",
+                remedy: "use a URL such as https://10.96.0.1:443")
         }
         var prefix = url.path
         while prefix.hasSuffix("/") { prefix.removeLast() }
@@ -181,11 +197,11 @@ struct ClusterAccess: Sendable {
     private func config(_ path: String) throws(UserError) -> KubeConfig {
         let octets = try read(path)
         do throws(KubeConfig.Fault) {
-            return try KubeConfig(parsing: octets)
+            return try KubeConfig(parsing: octets, hasOwnToken: tokenFile != nil)
         } catch {
             throw UserError(
                 what: path + (error.place.map { ":\($0)" } ?? ""), why: error.reason,
-                remedy: "name a kubeconfig that 'kubectl' can use")
+                remedy: "regdns uses the kubeconfig's current context")
         }
     }
 
@@ -195,7 +211,9 @@ struct ClusterAccess: Sendable {
         case .file(let other): return try read(Self.path(other, besides: path))
         case .base64(let text):
             guard let octets = Base64Text.decode(text.utf8.filter { $0 > 0x20 }) else {
-                throw UserError(what: path, why: "its certificates are no base64", remedy: "write them anew")
+                throw UserError(
+                    what: path, why: "the embedded certificate or key is not valid base64",
+                    remedy: "regenerate the kubeconfig")
             }
             return octets
         }
@@ -203,11 +221,11 @@ struct ClusterAccess: Sendable {
 
     private func read(_ path: String) throws(UserError) -> [UInt8] {
         do {
-            return try TextFile.read(path, maxBytes: Self.configMax)
+            return try TextFile.utf8(path, maxBytes: Self.configMax, invalidBytes: .keep)
         } catch {
             throw UserError(
                 what: name == path ? name : "\(name): \(path)", why: error.why,
-                remedy: "name a file that this user may read")
+                remedy: "check the path and its permissions")
         }
     }
 

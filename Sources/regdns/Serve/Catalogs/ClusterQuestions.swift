@@ -167,9 +167,7 @@ struct ClusterQuestions: Sendable {
     private func makeRequest(_ target: String, accepting: String) throws(CatalogFault) -> HTTPRequest {
         var request = HTTPRequest(.GET, server.prefix + target, headers: ["Accept": accepting])
         do throws(UserError) {
-            if let token = try access.token() {
-                request.credentials.add(name: "Authorization", value: "Bearer \(token)")
-            }
+            request.credentials = try access.credentials()
         } catch {
             throw CatalogFault(error.place)
         }
