@@ -91,17 +91,17 @@ import CYAML
     // MARK: Errors
 
     private static let outOfMemory = YAMLError(
-        place: YAMLPlace(line: 1, column: 1), reason: "cannot be read: there is no memory left")
+        place: YAMLPlace(line: 1, column: 1), reason: "cannot be parsed: out of memory")
 
     private var error: YAMLError {
         let parser = unsafe self.parser.pointee
         guard unsafe parser.error != YAML_MEMORY_ERROR else { return Self.outOfMemory }
-        let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "it cannot be read"
+        let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "unknown parser error"
         // Octets that are no text have an offset alone.
         let place =
             unsafe parser.error == YAML_READER_ERROR
             ? self.place(at: parser.problem_offset) : Self.place(parser.problem_mark)
-        return YAMLError(place: place, reason: "is no YAML: " + problem)
+        return YAMLError(place: place, reason: "is not valid YAML: " + problem)
     }
 
     /// The place of an octet of the file.

@@ -18,6 +18,7 @@ package struct YAMLReader {
     private let events: YAMLEvents
     private let limits: YAMLLimits
     private var anchors: [String: Part] = [:]
+    private var anchorCount = 0
     private var count = 0
 
     private init(_ events: YAMLEvents, _ limits: YAMLLimits) {
@@ -32,7 +33,7 @@ package struct YAMLReader {
         _ octets: [UInt8], limits: YAMLLimits = YAMLLimits()
     ) throws(YAMLError) -> YAMLValue? {
         guard octets.count <= limits.octets else {
-            let reason = "has \(octets.count) bytes, more than the \(limits.octets) allowed"
+            let reason = "is too large (\(octets.count) bytes; the limit is \(limits.octets))"
             throw YAMLError(place: YAMLPlace(line: 1, column: 1), reason: reason)
         }
         let isUTF16 = octets.starts(with: [0xFF, 0xFE]) || octets.starts(with: [0xFE, 0xFF])
@@ -47,10 +48,13 @@ package struct YAMLReader {
             let event = try events.next()
             if event.kind == .end { return root }
             guard event.kind == .document else { continue }
-            guard root == nil else {
-                throw YAMLError(place: event.place, reason: "has more than one document: another one begins here")
+            let value = try part(try events.next(), depth: 0).value
+            // A stray `---` at either end of a file adds an empty document.
+            if root?.isNothing ?? true {
+                root = value
+            } else if !value.isNothing {
+                throw YAMLError(place: event.place, reason: "has more than one YAML document")
             }
-            root = try part(try events.next(), depth: 0).value
         }
     }
 
@@ -60,7 +64,7 @@ package struct YAMLReader {
         switch event.kind {
         case .alias(let name):
             guard let known = anchors[name] else {
-                throw YAMLError(place: event.place, reason: "is no YAML: found undefined alias")
+                throw YAMLError(place: event.place, reason: "is not valid YAML: found undefined alias")
             }
             try check(depth: depth + known.depth, adding: known.count, event.place)
             return known
@@ -74,9 +78,12 @@ package struct YAMLReader {
             try check(depth: depth + 1, adding: 1, event.place)
             part = try map(from: event.place, depth: depth + 1)
         case .document, .other, .close, .end:
-            throw YAMLError(place: event.place, reason: "is no YAML: a value is missing")
+            throw YAMLError(place: event.place, reason: "is not valid YAML: a value is missing")
         }
-        if let anchor = event.anchor { anchors[anchor] = part }
+        if let anchor = event.anchor {
+            anchors[anchor] = part
+            anchorCount += 1
+        }
         return part
     }
 
@@ -96,23 +103,51 @@ package struct YAMLReader {
 
     private mutating func map(from place: YAMLPlace, depth: Int) throws(YAMLError) -> Part {
         var members: [YAMLValue.Member] = []
+        var mergeIndex: Int?
         var whole = Part(value: YAMLValue(content: .list([]), place: place), depth: 1)
         while true {
             let event = try events.next()
             if event.kind == .close { break }
             let key = try self.key(event, depth: depth)
+            if event.kind == .text("<<", isQuoted: false) { mergeIndex = members.count }
+            let anchorsBefore = anchorCount
             let part = try part(try events.next(), depth: depth)
-            members.append(YAMLValue.Member(key: key, place: event.place, value: part.value))
+            members.append(
+                YAMLValue.Member(
+                    key: key, place: event.place, value: part.value, definesAnchor: anchorCount > anchorsBefore))
             whole.take(part)
         }
         try Self.checkKeys(members)
+        if let mergeIndex {
+            let merge = members.remove(at: mergeIndex)
+            members = try Self.merged(merge, overriddenBy: members) + members
+        }
         whole.value = YAMLValue(content: .map(members), place: place)
         return whole
     }
 
+    /// The members that a merge key adds to a map (yaml.org/type/merge.html). The map's own keys take precedence,
+    /// followed by the merged maps in order.
+    private static func merged(
+        _ merge: YAMLValue.Member, overriddenBy own: [YAMLValue.Member]
+    ) throws(YAMLError) -> [YAMLValue.Member] {
+        var sources = [merge.value]
+        if case .list(let values) = merge.value.content { sources = values }
+        var keys = Set(own.map(\.key))
+        var added: [YAMLValue.Member] = []
+        for source in sources {
+            guard case .map(let members) = source.content else {
+                throw YAMLError(
+                    place: merge.place, reason: "has a merge key (<<) whose value is not a map or a list of maps")
+            }
+            for member in members where keys.insert(member.key).inserted { added.append(member) }
+        }
+        return added
+    }
+
     private mutating func key(_ event: YAMLEvents.Event, depth: Int) throws(YAMLError) -> String {
         guard case .text(let text, _) = try part(event, depth: depth).value.content else {
-            throw YAMLError(place: event.place, reason: "has a list or a map as a key")
+            throw YAMLError(place: event.place, reason: "uses a list or a map as a key")
         }
         return text
     }
@@ -125,16 +160,16 @@ package struct YAMLReader {
         }
         let names = repeated.sorted()
         guard let first = names.first, let place = places[first] else { return }
-        throw YAMLError(place: place, reason: "has a key twice: " + names.joined(separator: ", "))
+        throw YAMLError(place: place, reason: "has a duplicate key: " + names.joined(separator: ", "))
     }
 
     private mutating func check(depth: Int, adding values: Int, _ place: YAMLPlace) throws(YAMLError) {
         guard depth <= limits.depth else {
-            throw YAMLError(place: place, reason: "has more than \(limits.depth) lists and maps inside each other")
+            throw YAMLError(place: place, reason: "is nested more than \(limits.depth) levels deep")
         }
         count += values
         guard count <= limits.values else {
-            let reason = "has more than \(limits.values) values, counting what aliases repeat"
+            let reason = "has more than \(limits.values) values after expanding aliases"
             throw YAMLError(place: place, reason: reason)
         }
     }

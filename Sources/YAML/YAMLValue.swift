@@ -5,16 +5,18 @@ package struct YAMLValue: Hashable, Sendable {
         /// whatever it looks like; a block (`|`, `>`) counts as quoted.
         case text(String, isQuoted: Bool)
         case list([YAMLValue])
-        /// In the order of the file. No key stands there twice.
+        /// Merged members first, then the others in file order. Keys are unique.
         case map([Member])
     }
 
-    /// A key of a map with its value. `<<` is a key like any other.
+    /// A key of a map with its value. Merge keys (`<<`) are already resolved.
     package struct Member: Hashable, Sendable {
         package let key: String
         /// Of the key.
         package let place: YAMLPlace
         package let value: YAMLValue
+        /// Whether the value defines an anchor, so that the member may exist only to be referenced by aliases.
+        package var definesAnchor = false
     }
 
     package let content: Content
@@ -42,7 +44,7 @@ package struct YAMLPlace: Hashable, Sendable {
 /// Why a text is not read as YAML.
 package struct YAMLError: Error, Hashable, Sendable {
     package let place: YAMLPlace
-    /// As it goes on after the name of the file: `is no YAML: found undefined alias`.
+    /// As it goes on after the name of the file: `is not valid YAML: found undefined alias`.
     package let reason: String
 }
 

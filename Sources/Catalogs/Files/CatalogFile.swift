@@ -16,6 +16,24 @@ package struct CatalogFile: Hashable, Sendable {
         }
     }
 
+    /// A field that has no effect, reported once per file.
+    package struct IgnoredField: Hashable, Sendable {
+        package enum Reason: Hashable, Sendable {
+            /// The name is not one of the fields that are valid at its position.
+            case unknown(validFields: [String])
+            /// A later field of the same object has the same name.
+            case duplicate
+        }
+
+        /// The line and column of the first entry with this field, or of the field itself at the top level.
+        package let place: String
+        /// The path to the enclosing object, such as `endpoint.`; empty for an entry or the top level.
+        package let prefix: String
+        package let name: String
+        package let reason: Reason
+        package var occurrences = 1
+    }
+
     package enum Format: Sendable {
         case json, yaml
     }
@@ -26,6 +44,7 @@ package struct CatalogFile: Hashable, Sendable {
     package let items: [CatalogItem]
     /// Entries that are left out: place and reason.
     package let omissions: [Fault]
+    package let ignoredFields: [IgnoredField]
 
     // MARK: Names
 
@@ -34,7 +53,7 @@ package struct CatalogFile: Hashable, Sendable {
     package static func kind(ofName name: String) -> (namespace: Namespace, format: Format)? {
         guard !name.hasPrefix("."), let dot = name.lastIndex(of: "."), dot != name.startIndex else { return nil }
         let format: Format
-        switch name[dot...] {
+        switch name[dot...].lowercased() {
         // The manual of the original's first versions says `.conf`, and their code reads `.json`.
         case ".json", ".conf": format = .json
         case ".yaml", ".yml": format = .yaml
@@ -48,10 +67,18 @@ package struct CatalogFile: Hashable, Sendable {
     // MARK: Content
 
     package init(parsing octets: [UInt8], namespace: Namespace, format: Format) throws(Fault) {
-        let entries = format == .json ? try Self.json(octets) : try Self.yaml(octets)
+        var ignored = IgnoredFields()
+        let entries = format == .json ? try Self.json(octets, &ignored) : try Self.yaml(octets, &ignored)
+        // The parsers replace invalid bytes, which is harmless in a comment but corrupts a value.
+        if String(validating: octets, as: UTF8.self) == nil,
+            let entry = entries.first(where: \.value.hasReplacementCharacter)
+        {
+            throw Fault(place: entry.place, reason: "the entry is not valid UTF-8")
+        }
         var items: [CatalogItem] = []
         var omissions: [Fault] = []
         for entry in entries {
+            ignored.check(entry: entry.value, at: entry.place)
             do throws(Omission) {
                 items.append(try entry.item(in: namespace))
             } catch {
@@ -61,21 +88,23 @@ package struct CatalogFile: Hashable, Sendable {
         }
         self.items = items
         self.omissions = omissions
+        ignoredFields = ignored.fields
     }
 
-    private static let expected = "expected {\"instances\": [ … ]}"
-
-    private static func json(_ octets: [UInt8]) throws(Fault) -> [FileEntry] {
+    private static func json(_ octets: [UInt8], _ ignored: inout IgnoredFields) throws(Fault) -> [FileEntry] {
         var entries: [FileEntry] = []
         var hasList = false
         var place = TextPlace(octets)
         do throws(JSONError) {
             var reader = JSONReader(octets, ignoresMark: true)
             try reader.readObject { (name, reader) throws(JSONError) in
+                place.move(to: reader.offset)
                 guard JSONText.matches(name, field: "instances") else {
+                    ignored.addTopLevel(name, at: place.text)
                     _ = try reader.readValue()
                     return
                 }
+                if hasList { ignored.add(name, .duplicate, at: place.text) }
                 hasList = true
                 entries = []
                 if reader.peek() == UInt8(ascii: "n") {
@@ -93,11 +122,13 @@ package struct CatalogFile: Hashable, Sendable {
             place.move(to: error.offset)
             throw Fault(place: place.text, reason: "expected \(error.expected)")
         }
-        guard hasList else { throw Fault(place: nil, reason: "has no \"instances\", \(expected)") }
+        guard hasList else {
+            throw Fault(place: nil, reason: #"missing field "instances", expected {"instances": [ … ]}"#)
+        }
         return entries
     }
 
-    private static func yaml(_ octets: [UInt8]) throws(Fault) -> [FileEntry] {
+    private static func yaml(_ octets: [UInt8], _ ignored: inout IgnoredFields) throws(Fault) -> [FileEntry] {
         var limits = YAMLLimits()
         limits.octets = max(limits.octets, octets.count)
         limits.values = limits.octets
@@ -108,21 +139,24 @@ package struct CatalogFile: Hashable, Sendable {
             throw Fault(place: error.place.text, reason: error.reason)
         }
         guard case .map(let members)? = root?.content,
-            let list = members.last(where: { $0.key == "instances" })?.value
+            let list = members.last(where: { JSONText.matches($0.key, field: "instances") })
         else {
-            let reason = "has no \"instances\", expected \"instances:\" and a list"
+            let reason = #"missing field "instances", expected "instances:" followed by a list"#
             throw Fault(place: root?.place.text, reason: reason)
         }
-        if list.isNothing { return [] }
-        guard case .list(let entries) = list.content else {
-            throw Fault(place: list.place.text, reason: "instances: expected a list")
+        for member in members where member.key != list.key && !member.definesAnchor {
+            ignored.addTopLevel(member.key, at: member.place.text)
+        }
+        if list.value.isNothing { return [] }
+        guard case .list(let entries) = list.value.content else {
+            throw Fault(place: list.value.place.text, reason: "instances: expected a list")
         }
         return entries.map { FileEntry(value: $0.json, place: $0.place.text, isYAML: true) }
     }
 }
 
 /// Line and column of an octet. It goes through a text once, however many places are asked for.
-private struct TextPlace {
+struct TextPlace {
     private let octets: [UInt8]
     private var offset = 0
     private var line = 1
@@ -160,20 +194,20 @@ private struct FileEntry {
     let isYAML: Bool
 
     func item(in namespace: Namespace) throws(Omission) -> CatalogItem {
-        guard case .object = value else { throw mismatch("instances", value, "a registration") }
+        guard case .object = value else { throw mismatch("instances", value, "an object") }
         let service = try text("service_name", of: value) ?? ""
         let endpoint = value.member("endpoint") ?? .object([])
-        guard case .object = endpoint else { throw mismatch("endpoint", endpoint, "type and value") }
+        guard case .object = endpoint else { throw mismatch("endpoint", endpoint, "an object with type and value") }
         let type = try text("type", "endpoint.", of: endpoint) ?? ""
         let address = try text("value", "endpoint.", of: endpoint) ?? ""
         let status = try text("status", of: value) ?? ""
         let tags = try self.tags()
-        guard !service.isEmpty else { throw Omission(reason: "the entry has no service_name, and is left out") }
-        guard !address.isEmpty else { throw Omission(reason: "\(service) has no endpoint.value, and is left out") }
+        guard !service.isEmpty else { throw Omission(reason: "skipped an entry that has no service_name") }
+        guard !address.isEmpty else { throw Omission(reason: "skipped \(service) because it has no endpoint.value") }
         let item = CatalogItem(
             namespace: namespace, service: service,
             id: SHA256.hex(Array("\(service)/\(type)/\(address)".utf8), digits: 16),
-            endpointType: type.isEmpty ? "tcp" : type, endpoint: address, tags: tags + [CatalogFile.tag],
+            endpointType: Self.endpointType(type), endpoint: address, tags: tags + [CatalogFile.tag],
             status: status.isEmpty ? "UP" : status, metadata: value.member("metadata")?.serialized())
         var registration = item.registration
         registration.priority = try srvField("priority")
@@ -181,11 +215,19 @@ private struct FileEntry {
         return CatalogItem(namespace: namespace, registration: registration)
     }
 
+    /// The types that have RFC 2782 names are case-insensitive: Kubernetes, for one, writes them in upper case. The
+    /// instance ID still uses the type as written, as in Amalgam8.
+    private static func endpointType(_ written: String) -> String {
+        let lowercase = written.lowercased()
+        if lowercase.isEmpty { return "tcp" }
+        return ["tcp", "udp", "http", "https"].contains(lowercase) ? lowercase : written
+    }
+
     /// A 16-bit field of the SRV record; 0 if it is not set.
     private func srvField(_ name: String) throws(Omission) -> Int {
         guard let member = value.member(name) else { return 0 }
-        guard let number = member.int64Value.flatMap({ UInt16(exactly: $0) }) else {
-            throw mismatch(name, member, "a whole number from 0 to 65535")
+        guard let number = member.unquotingInteger.int64Value.flatMap({ UInt16(exactly: $0) }) else {
+            throw mismatch(name, member, "an integer from 0 to 65535")
         }
         return Int(number)
     }
@@ -194,14 +236,14 @@ private struct FileEntry {
         guard let list = value.member("tags") else { return [] }
         let tags = list.arrayValue?.compactMap(text)
         guard let tags, tags.count == list.arrayValue?.count else {
-            throw mismatch("tags", list, "a list of texts")
+            throw mismatch("tags", list, "a list of strings")
         }
         return tags
     }
 
     private func text(_ name: String, _ path: String = "", of value: JSONValue) throws(Omission) -> String? {
         guard let member = value.member(name) else { return nil }
-        guard let text = text(member) else { throw mismatch(path + name, member, "a text") }
+        guard let text = text(member) else { throw mismatch(path + name, member, "a string") }
         return text
     }
 
@@ -218,6 +260,19 @@ private struct FileEntry {
     private func mismatch(_ name: String, _ value: JSONValue, _ expected: String) -> Omission {
         let shown = String(decoding: value.serialized().prefix(60), as: UTF8.self)
         return Omission(reason: "\(name): expected \(expected), got \(shown)", isFault: true)
+    }
+}
+
+extension JSONValue {
+    /// Whether any string or field name contains U+FFFD, which the parsers substitute for invalid UTF-8.
+    var hasReplacementCharacter: Bool {
+        switch self {
+        case .string(let text): text.unicodeScalars.contains("\u{fffd}")
+        case .array(let values): values.contains(where: \.hasReplacementCharacter)
+        case .object(let fields):
+            fields.contains { JSONValue.string($0.0).hasReplacementCharacter || $0.1.hasReplacementCharacter }
+        case .null, .bool, .number: false
+        }
     }
 }
 

@@ -36,17 +36,22 @@ package struct SSDPNames: Hashable, Sendable {
         do throws(JSONError) {
             value = try JSONValue.parse(json)
         } catch {
-            throw Fault(reason: "is no JSON: \(error)")
+            var place = TextPlace(json)
+            place.move(to: error.offset)
+            throw Fault(reason: "is not valid JSON (at \(place.text): expected \(error.expected))")
         }
         guard case .object(let tags)? = value.member("ssdp")?.member("tags") else {
-            throw Fault(reason: #"has no "ssdp": {"tags": {…}}"#)
+            throw Fault(reason: #"is missing "ssdp": {"tags": {…}}"#)
+        }
+        if String(validating: json, as: UTF8.self) == nil, JSONValue.object(tags).hasReplacementCharacter {
+            throw Fault(reason: "has a tag or URN that is not valid UTF-8")
         }
         for (tag, urns) in tags {
             guard let urns = urns.arrayValue?.map(\.stringValue) else {
-                throw Fault(reason: "has no list of URNs for \"\(tag)\"")
+                throw Fault(reason: "does not have a list of URNs under the tag \"\(tag)\"")
             }
             for urn in urns {
-                guard let urn else { throw Fault(reason: "has a URN that is no text for \"\(tag)\"") }
+                guard let urn else { throw Fault(reason: "has a URN that is not a string under the tag \"\(tag)\"") }
                 try add(urn, tag: tag)
             }
         }
@@ -58,14 +63,16 @@ package struct SSDPNames: Hashable, Sendable {
             (1...max).contains(text.utf8.count) && text.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f }
         }
         guard isWord(tag, max: Self.tagMax) else {
-            throw Fault(reason: "has the tag \"\(tag.prefix(80))\"; expected a word of 1 to \(Self.tagMax) bytes")
+            throw Fault(
+                reason: "has the invalid tag \"\(tag.prefix(80))\" (expected 1 to \(Self.tagMax) bytes, no spaces)")
         }
         guard isWord(urn, max: SSDPMessage.urnMax) else {
             throw Fault(
-                reason: "has the URN \"\(urn.prefix(80))\"; expected a word of 1 to \(SSDPMessage.urnMax) bytes")
+                reason: "has the invalid URN \"\(urn.prefix(80))\" "
+                    + "(expected 1 to \(SSDPMessage.urnMax) bytes, no spaces)")
         }
         if let other = tags[urn], other != tag {
-            throw Fault(reason: "has \(urn) for two tags, \(other) and \(tag)")
+            throw Fault(reason: "lists \(urn) under two tags, \(other) and \(tag)")
         }
         guard tags[urn] != nil || tags.count < Self.countMax else {
             throw Fault(reason: "has more than \(Self.countMax) URNs")

@@ -1,5 +1,6 @@
 import Catalogs
 import FoundationEssentials
+import Logging
 import Persistence
 import RegistryStore
 import Synchronization
@@ -40,27 +41,39 @@ final class CatalogFolder: CatalogSource {
         var isTold = false
         /// Somebody asked for all files to be read again, which has not happened yet.
         var wantsAll = false
+        /// Warnings about files whose instances are not served because of the file name.
+        var nameWarnings: [String] = []
+        /// Those and the warnings about ignored fields, as last logged.
+        var warnings: [String] = []
     }
 
     /// The largest file that is read.
     static let fileOctetsMax = 16 << 20
 
+    private static let directoryRemedy = "pass a readable directory"
+    /// The most warnings that are logged after one scan of the directory.
+    private static let loggedWarningsLimit = 20
+
     private let path: String
+    private let checks: CatalogFileWarnings
+    private let logger: Logger?
     private let state = Mutex(State())
 
     /// Throws when there is no such folder: files are looked for where the settings say, or nowhere.
-    init(_ path: String) throws(UserError) {
+    init(_ path: String, checks: CatalogFileWarnings, logger: Logger? = nil) throws(UserError) {
         self.path = path
+        self.checks = checks
+        self.logger = logger
         do throws(CatalogFault) {
             _ = try Self.names(path)
         } catch {
             throw UserError(
-                what: "--catalog-files \(path)", why: error.reason, remedy: "name a folder that this user may read")
+                what: "--catalog-files \(path)", why: error.reason, remedy: Self.directoryRemedy)
         }
     }
 
     private static func names(_ path: String) throws(CatalogFault) -> [String] {
-        if let kind = FileTrace(path)?.kind, kind != .folder { throw CatalogFault("is no folder") }
+        if let kind = FileTrace(path)?.kind, kind != .folder { throw CatalogFault("is not a directory") }
         do {
             return try FileManager.default.contentsOfDirectory(atPath: path).sorted()
         } catch {
@@ -77,22 +90,27 @@ final class CatalogFolder: CatalogSource {
         follower?.lookNow(all: false)
     }
 
-    /// Reads all files once, and returns what is left out of them.
+    /// Warnings about files whose instances are not served because of the file name.
+    var nameWarnings: [String] { state.withLock { $0.nameWarnings } }
+
+    /// Reads all files once and returns warnings about skipped entries, ignored fields and misnamed files.
     ///
     /// - Throws: for the first file that is broken.
-    static func check(_ path: String) throws(UserError) -> [String] {
-        let folder = try CatalogFolder(path)
+    static func check(
+        _ path: String, checks: CatalogFileWarnings = CatalogFileWarnings()
+    ) throws(UserError) -> [String] {
+        let folder = try CatalogFolder(path, checks: checks)
         do throws(CatalogFault) {
             _ = try folder.look()
         } catch {
-            throw UserError(what: "--catalog-files", why: error.reason, remedy: "name a folder that this user may read")
+            throw UserError(what: "--catalog-files", why: error.reason, remedy: Self.directoryRemedy)
         }
         let things = folder.state.withLock { $0.known.values.map(\.thing) }.sorted { $0.path < $1.path }
         for thing in things {
             guard let fault = thing.fault else { continue }
-            throw UserError(what: thing.place(of: fault), why: fault.reason, remedy: "mend the file")
+            throw UserError(what: thing.place(of: fault), why: fault.reason, remedy: "fix the file")
         }
-        return things.flatMap { folder.read($0).complaints }
+        return things.flatMap { folder.read($0).complaints } + folder.state.withLock { $0.warnings }
     }
 
     // MARK: Following
@@ -148,7 +166,7 @@ final class CatalogFolder: CatalogSource {
         let kinds = names.compactMap { name in CatalogFile.kind(ofName: name).map { (name: name, kind: $0) } }
         if kinds.isEmpty, !old.known.isEmpty, !all, let trace, let before = old.trace, !trace.isSame(as: before) {
             // What is mounted there may be away.
-            throw CatalogFault("\(path) is another folder now, without files; bring them back, or send SIGHUP")
+            throw CatalogFault("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
         }
         var known: [String: Known] = [:]
         var (isNews, isSoon) = (false, false)
@@ -171,13 +189,31 @@ final class CatalogFolder: CatalogSource {
             (state.known, state.trace) = (known, trace)
             if all { state.wantsAll = false }
         }
+        updateWarnings(names: names, files: known.values.map(\.thing).sorted { $0.path < $1.path })
         return (isNews, isSoon)
     }
+
+    /// Recomputes the warnings and logs the new ones.
+    private func updateWarnings(names: [String], files: [Thing]) {
+        let nameWarnings =
+            files.compactMap(checks.unreachableNamespace)
+            + names.compactMap { CatalogFileWarnings.misnamed($0, path: filePath(of: $0)) }
+        let warnings = nameWarnings + files.flatMap(CatalogFileWarnings.ignoredFields)
+        let previous = state.withLock { state in
+            defer { (state.nameWarnings, state.warnings) = (nameWarnings, warnings) }
+            return Set(state.warnings)
+        }
+        for warning in warnings.filter({ !previous.contains($0) }).prefix(Self.loggedWarningsLimit) {
+            logger?.warning("\(PlainText.oneLine(warning))")
+        }
+    }
+
+    private func filePath(of name: String) -> String { path.hasSuffix("/") ? path + name : "\(path)/\(name)" }
 
     private func read(
         _ name: String, _ kind: (namespace: Namespace, format: CatalogFile.Format), after before: Known?, all: Bool
     ) -> (Known, isRead: Bool) {
-        let file = path.hasSuffix("/") ? path + name : "\(path)/\(name)"
+        let file = filePath(of: name)
         if var before, !all {
             before.isGone = false
             guard before.files.haveChanged else {
@@ -194,7 +230,7 @@ final class CatalogFolder: CatalogSource {
         }
         var next = Known(thing: Thing(path: file, namespace: kind.namespace, content: before?.thing.content))
         do throws(TextFile.ReadError) {
-            let octets = try next.files.read(file, maxBytes: Self.fileOctetsMax)
+            let octets = try next.files.readText(file, maxBytes: Self.fileOctetsMax)
             do throws(CatalogFile.Fault) {
                 next.thing.content = try CatalogFile(parsing: octets, namespace: kind.namespace, format: kind.format)
             } catch {
@@ -215,7 +251,7 @@ final class CatalogFolder: CatalogSource {
             // After a restart the registry may still know what stood there.
             if thing.content == nil { reading.unknown = thing.namespace }
             reading.complaints = [
-                "\(thing.place(of: fault)): \(fault.reason); what it held before stays as it was; mend the file"
+                "\(thing.place(of: fault)): \(fault.reason); keeping its previous instances until it is fixed"
             ]
         }
         return reading

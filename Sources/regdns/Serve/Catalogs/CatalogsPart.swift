@@ -15,6 +15,8 @@ struct CatalogsPart: Service, ServerPart {
         var checks: ContainerChecks?
         /// SIGHUP.
         var reload: @Sendable () async -> Void = {}
+        /// Configuration problems to show in the status, in addition to those the follower reports.
+        var warnings: @Sendable () -> [String] = { [] }
         /// What it alone counts.
         var metrics: @Sendable () -> [MetricFamily] = { [] }
         /// How operators change it over HTTP.
@@ -63,7 +65,7 @@ struct CatalogsPart: Service, ServerPart {
             let what = "catalog \(account.source)"
             let problem = account.problem.isEmpty ? [] : ["\(account.problem); what it brought stays as it is"]
             let unread = account.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
-            return (problem + unread + Self.shown(account.complaints)).map {
+            return (problem + unread + Self.shown(source.warnings() + account.complaints)).map {
                 OperationsDoor.Degradation(what: what, why: $0)
             }
         }

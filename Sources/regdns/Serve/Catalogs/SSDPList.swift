@@ -37,14 +37,14 @@ final class SSDPList: Sendable {
         if let fault = state.withLock({ $0.fileFault }) {
             throw UserError(
                 what: "--catalog-ssdp-urns \(file)", why: fault,
-                remedy: #"write {"ssdp": {"tags": {"RackHD": ["urn:…"]}}}"#)
+                remedy: #"expected a JSON file such as {"ssdp": {"tags": {"RackHD": ["urn:…"]}}}"#)
         }
     }
 
     private func readFile(_ path: String) {
         state.withLock { state in
             do throws(TextFile.ReadError) {
-                let octets = try state.files.read(path, maxBytes: Self.octetsMax)
+                let octets = try state.files.readText(path, maxBytes: Self.octetsMax)
                 do throws(SSDPNames.Fault) {
                     state.ofFile = try SSDPNames(parsing: octets)
                     state.fileFault = nil
@@ -67,9 +67,9 @@ final class SSDPList: Sendable {
                     state.ofRegistry = (entry.modRevision, entry.storedValue.flatMap { try? SSDPNames(parsing: $0) })
                 }
                 if let names = state.ofRegistry?.names { return (names, nil) }
-                return (state.ofFile, "the list of URNs in the registry cannot be read; that of the file counts")
+                return (state.ofFile, "the URN list stored in the registry is invalid; using the list from the file")
             }
-            let fault = state.fileFault.map { "\(file ?? "") \($0); the URNs that it had before count" }
+            let fault = state.fileFault.map { "\(file ?? "") \($0); still using the previous URN list" }
             return (state.ofFile, fault)
         }
     }

@@ -8,10 +8,12 @@ extension SourceMaker {
 
     func files() throws(UserError) -> CatalogsPart.Source? {
         guard let path = settings.catalogFiles else { return nil }
-        let folder = try CatalogFolder(path)
+        let folder = try CatalogFolder(path, checks: CatalogFileWarnings(settings), logger: logs.logger("catalogs"))
         var rules = CatalogRules(source: "files", node: settings.node, lease: Self.fileLease)
         // To look for a folder costs nothing, and its owner waits for it.
         rules.pauses.longest = 2_000
-        return CatalogsPart.Source(follower: follow(folder, rules), place: path, reload: { folder.reload() })
+        return CatalogsPart.Source(
+            follower: follow(folder, rules), place: path, reload: { folder.reload() }, warnings: { folder.nameWarnings }
+        )
     }
 }

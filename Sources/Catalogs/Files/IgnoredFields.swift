@@ -1,0 +1,46 @@
+import JSON
+
+/// Collects the fields of a catalog file that have no effect, which are usually typos.
+struct IgnoredFields {
+    /// The most distinct fields that are reported for one file.
+    private static let limit = 100
+    private static let entryFields = ["service_name", "endpoint", "tags", "status", "metadata", "priority", "weight"]
+    private static let endpointFields = ["type", "value"]
+
+    private(set) var fields: [CatalogFile.IgnoredField] = []
+
+    /// Records the unknown and duplicate fields of an entry and of its endpoint.
+    mutating func check(entry: JSONValue, at place: String) {
+        check(entry, prefix: "", against: Self.entryFields, at: place)
+        if let endpoint = entry.member("endpoint") {
+            check(endpoint, prefix: "endpoint.", against: Self.endpointFields, at: place)
+        }
+    }
+
+    /// Records a top-level field other than the list of instances.
+    mutating func addTopLevel(_ name: String, at place: String) {
+        let isDuplicate = JSONText.matches(name, field: "instances")
+        add(name, isDuplicate ? .duplicate : .unknown(validFields: ["instances"]), at: place)
+    }
+
+    mutating func add(_ name: String, _ reason: CatalogFile.IgnoredField.Reason, prefix: String = "", at place: String)
+    {
+        if let index = fields.firstIndex(where: { $0.name == name && $0.prefix == prefix && $0.reason == reason }) {
+            fields[index].occurrences += 1
+        } else if fields.count < Self.limit {
+            fields.append(CatalogFile.IgnoredField(place: place, prefix: prefix, name: name, reason: reason))
+        }
+    }
+
+    private mutating func check(_ object: JSONValue, prefix: String, against valid: [String], at place: String) {
+        guard case .object(let members) = object else { return }
+        var seen: Set<String> = []
+        for (name, _) in members {
+            guard let field = valid.first(where: { JSONText.matches(name, field: $0) }) else {
+                add(name, .unknown(validFields: valid), prefix: prefix, at: place)
+                continue
+            }
+            if !seen.insert(field).inserted { add(field, .duplicate, prefix: prefix, at: place) }
+        }
+    }
+}

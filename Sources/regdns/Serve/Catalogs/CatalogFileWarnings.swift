@@ -1,0 +1,46 @@
+import Catalogs
+import DNSServer
+import RegistryStore
+
+/// Describes likely mistakes in a catalog directory that do not stop its files from loading.
+struct CatalogFileWarnings: Sendable {
+    /// The namespaces that clients can reach; nil if authentication lets them reach any.
+    var reachableNamespaces: Set<Namespace>?
+
+    /// Warns about a file whose name puts its instances in a namespace that nobody can query.
+    func unreachableNamespace(of file: CatalogFolder.Thing) -> String? {
+        guard let reachableNamespaces, !reachableNamespaces.contains(file.namespace) else { return nil }
+        let suffix = file.path.split(separator: ".").last ?? ""
+        let namespace = PlainText.quoted(file.namespace.tenant)
+        return "\(file.path): the file name puts its instances in namespace \(namespace), which clients cannot reach "
+            + "without --auth or --namespace-domain; rename the file to default.\(suffix)"
+    }
+
+    /// Warns about a catalog file to which an editor has appended `.txt`.
+    static func misnamed(_ name: String, path: String) -> String? {
+        let intended = String(name.dropLast(".txt".count))
+        guard name.lowercased().hasSuffix(".txt"), CatalogFile.kind(ofName: intended) != nil else { return nil }
+        return "\(path): skipped because of the .txt extension; rename the file to \(intended)"
+    }
+
+    static func ignoredFields(of file: CatalogFolder.Thing) -> [String] {
+        guard file.fault == nil else { return [] }
+        return (file.content?.ignoredFields ?? []).map { field in
+            let name = PlainText.quoted(field.prefix + field.name)
+            let count = field.occurrences > 1 ? " (\(field.occurrences) occurrences)" : ""
+            guard case .unknown(let valid) = field.reason else {
+                return "\(file.path):\(field.place): duplicate field \(name)\(count); only the last value is used"
+            }
+            let suggestion = EditDistance.meant(field.name.lowercased(), among: valid)
+            return "\(file.path):\(field.place): unknown field \(name) is ignored\(count); \(suggestion)"
+                + "expected \(valid.joined(separator: ", "))"
+        }
+    }
+}
+
+extension CatalogFileWarnings {
+    init(_ settings: ServeSettings) {
+        let tenants = [settings.tenants.own] + settings.tenants.others
+        self.init(reachableNamespaces: settings.access.isOpen ? Set(tenants.map(\.namespace)) : nil)
+    }
+}
