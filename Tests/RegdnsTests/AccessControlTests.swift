@@ -203,9 +203,9 @@ struct AccessControlTests {
     @Test(
         "Listeners beyond this machine are refused or warned of as long as nobody proves who he is",
         arguments: [
-            (["none"], "others could change registrations there"),
-            (["none", "jwt"], "others could change registrations"),
-            (["trusted"], "believes every token"), (["jwt"], nil),
+            (["none"], "anyone on the network could change registrations"),
+            (["none", "jwt"], "anyone on the network could change registrations"),
+            (["trusted"], "accepts any token"), (["jwt"], nil),
         ] as [([String], String?)])
     func openDoors(modes: [String], expected: String?) throws {
         let secret = try folder.write("secret", vectors.secret)

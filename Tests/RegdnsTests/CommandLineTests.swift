@@ -38,7 +38,7 @@ struct CommandLineTests {
         "Wrong usage ends with 2 and one line that names the place",
         arguments: [
             (["serve", "--dnx", "1"], "regdns: command line: Unknown option '--dnx'"),
-            (["serve", "--dns", "nowhere"], "regdns: --dns: 'nowhere' is not an address to listen on"),
+            (["serve", "--dns", "nowhere"], "regdns: --dns: 'nowhere' is not a listen address"),
             (["serve", "--ttl"], "regdns: command line: Missing value"),
             (
                 ["serve", "--config", "/nonexistent/regdns.yaml"],
@@ -46,9 +46,12 @@ struct CommandLineTests {
             ),
             (
                 ["serve", "--join", "127.0.0.1:7946"],
-                "regdns: --join: there is no cluster without --gossip; add --gossip IP:PORT"
+                "regdns: --join: clustering is off without --gossip; add --gossip IP:PORT"
             ),
-            (["serve", "--http", "0.0.0.0:0"], "regdns: --http 0.0.0.0:0: others could change registrations there"),
+            (
+                ["serve", "--http", "0.0.0.0:0"],
+                "regdns: --http 0.0.0.0:0: with --auth none, anyone on the network could"
+            ),
             (["serve", "--zones", "/nonexistent/zones"], "regdns: --zones /nonexistent/zones: "),
             (["serve", "extra"], "regdns: command line: Unexpected argument 'extra'"),
             (["chek-config"], "regdns: command line: 'chek-config' is no verb; did you mean 'check-config'?"),
@@ -109,7 +112,7 @@ struct CommandLineTests {
         #expect(rows.contains(["min-ttl", "7", "environment", "REGDNS_MIN_TTL"]))
         #expect(rows.contains(["lease-min", "5s", "\(file):2"]))
         #expect(rows.contains(["lease-max", "10m", "default"]))
-        #expect(ended.errors.contains("REGDNS_DOMIAN is no variable of regdns; did you mean REGDNS_DOMAIN?"))
+        #expect(ended.errors.contains("REGDNS_DOMIAN is not a regdns variable; did you mean REGDNS_DOMAIN?"))
     }
 
     @Test("check-config refuses what serve would refuse, and zone files that it could not serve")

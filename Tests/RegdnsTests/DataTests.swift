@@ -180,7 +180,7 @@ struct DataTests {
         let server = try await RunningServer(["--data-dir", folder.path])
         let file = try folder.write("file", "")
         for (path, why) in [
-            (folder.path, "another process uses it"), (file, "is no directory"), (file + "/below", "cannot be made"),
+            (folder.path, "another process uses it"), (file, "is not a directory"), (file + "/below", "cannot be made"),
         ] {
             let ended = try await RegdnsProcess.run([
                 "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off", "--data-dir",

@@ -13,7 +13,7 @@ struct DropInVariableTests {
 
     // MARK: All of them
 
-    /// Rows of the table in docs/reference/configuration.md: the variables of the first column, and the text of the second.
+    /// Rows of the variable table in docs/reference/configuration.md: the variable names and their description.
     private func rows() throws -> [(variables: [String], text: String)] {
         let page = TestFiles.tests.deletingLastPathComponent().appending(path: "docs/reference/configuration.md")
         let lines = try String(contentsOf: page, encoding: .utf8).split(separator: "\n")
@@ -101,7 +101,7 @@ struct DropInVariableTests {
         arguments: [
             (["A8_JWT_SECRET": "s"], "A8_JWT_SECRET has no effect: --auth is not jwt"),
             (["A8_JWT_SECRET": "s", "A8_AUTH_MODE": "jwt,trusted"], nil),
-            (["A8_JWT_SECRET": "s", "A8_AUTH_MODE": "trusted,jwt"], "A8_AUTH_MODE: trusted takes every token"),
+            (["A8_JWT_SECRET": "s", "A8_AUTH_MODE": "trusted,jwt"], "A8_AUTH_MODE: trusted accepts every token"),
             (["A8_K8S_TOKEN": "s"], "A8_K8S_TOKEN has no effect: --catalog-kubernetes names"),
             (["SKYDNS_SYSTEMD": "true"], "SKYDNS_SYSTEMD has no effect: sockets"),
             (["SKYDNS_SYSTEMD": "false"], nil),
@@ -111,12 +111,15 @@ struct DropInVariableTests {
             (["PROMETHEUS_NAMESPACE": "n"], "PROMETHEUS_NAMESPACE has no effect: metrics"),
             (["PROMETHEUS_SUBSYSTEM": "n"], "PROMETHEUS_SUBSYSTEM has no effect: metrics"),
             (["A8_SYNC_TIMEOUT": "30"], "A8_SYNC_TIMEOUT has no effect: '30' is not a duration"),
-            (["A8_CLUSTER_SIZE": "3"], "A8_CLUSTER_SIZE has no effect: there is no cluster without --gossip"),
+            (["A8_CLUSTER_SIZE": "3"], "A8_CLUSTER_SIZE has no effect: clustering is off without --gossip"),
             (["A8_STORE_PASSWORD": "s"], "A8_STORE_PASSWORD has no effect: the store is memory"),
             (["ETCD_CACERT": "/nonexistent"], "ETCD_CACERT has no effect: the store is memory"),
-            (["A8_REPLICATION": "true"], "A8_REPLICATION: without a key everybody who reaches port 6100 can join"),
+            (
+                ["A8_REPLICATION": "true"],
+                "A8_REPLICATION: without a gossip key, anyone who can reach port 6100 can join"
+            ),
             (["A8_REPLICATION": "true", "REGDNS_GOSSIP_KEY": GossipSettingsTests.key], nil),
-            (["A8_API_PORT": "8002"], "A8_API_PORT 0.0.0.0:8002 asks nobody who they are"),
+            (["A8_API_PORT": "8002"], "A8_API_PORT 0.0.0.0:8002 has no authentication"),
         ] as [([String: String], String?)])
     func warnings(environment: [String: String], expected: String?) throws {
         let warnings = try ServeSettings(values(environment), hostName: "host").warnings
@@ -129,15 +132,21 @@ struct DropInVariableTests {
         arguments: [
             (["ETCD_USERNAME": "root", "ETCD_PASSWORD": "secret"], "http://h", "root:secret", nil),
             (["ETCD_USERNAME": "root", "A8_STORE_PASSWORD": "secret"], "http://h", "root:secret", nil),
-            (["ETCD_USERNAME": "root"], "http://h", nil, "ETCD_USERNAME has no effect: there is no password"),
-            (["ETCD_PASSWORD": "secret"], "http://h", nil, "ETCD_PASSWORD has no effect: there is no user"),
-            (["ETCD_CACERT": "/nonexistent"], "http://h", nil, "ETCD_CACERT has no effect: no address of the store is"),
-            (["ETCD_CACERT": "/nonexistent"], "h:2379", nil, "ETCD_CACERT has no effect: no address of the store is"),
-            (["ETCD_TLSPEM": "/nonexistent"], "https://h", nil, "ETCD_TLSPEM has no effect: its key is not given"),
-            (["ETCD_TLSKEY": "/nonexistent"], "https://h", nil, "ETCD_TLSKEY has no effect: the certificate"),
+            (["ETCD_USERNAME": "root"], "http://h", nil, "ETCD_USERNAME has no effect: the user has no password"),
+            (["ETCD_PASSWORD": "secret"], "http://h", nil, "ETCD_PASSWORD has no effect: the password has no user"),
+            (
+                ["ETCD_CACERT": "/nonexistent"], "http://h", nil,
+                "ETCD_CACERT has no effect: no store address uses https"
+            ),
+            (["ETCD_CACERT": "/nonexistent"], "h:2379", nil, "ETCD_CACERT has no effect: no store address uses https"),
+            (
+                ["ETCD_TLSPEM": "/nonexistent"], "https://h", nil,
+                "ETCD_TLSPEM has no effect: the certificate has no private key"
+            ),
+            (["ETCD_TLSKEY": "/nonexistent"], "https://h", nil, "ETCD_TLSKEY has no effect: the private key"),
             (
                 ["A8_REPLICATION": "true", "A8_CLUSTER_DIR": "/shared"], "http://h", nil,
-                "A8_REPLICATION has no effect: the store is etcd, which the nodes share already"
+                "A8_REPLICATION has no effect: the store is etcd, so the nodes already share their data"
             ),
         ] as [([String: String], String, String?, String?)])
     func cluster(environment: [String: String], address: String, login: String?, warning: String?) throws {

@@ -46,7 +46,7 @@ struct FirstDayTests {
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "0.0.0.0:0", "--forward", "off",
         ])
         let fields = RunningServer.fields(try await process.line(beginning: "regdns ready "))
-        _ = try await process.error(containing: "--etcd 0.0.0.0:0 asks nobody who they are")
+        _ = try await process.error(containing: "--etcd 0.0.0.0:0 has no authentication")
         let http = "http://" + (fields["http"] ?? "")
         let status = try await RegdnsProcess.run(["status", "--server", http])
         #expect(status.status == 0)

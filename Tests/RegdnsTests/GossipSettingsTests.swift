@@ -101,7 +101,7 @@ struct GossipSettingsTests {
         let empty = try folder.write("empty", "\nsecond line\n")
         #expect(
             failure(["gossip": ["127.0.0.1:1"], "passphrase-file": [empty]])?.hasPrefix(
-                "regdns: --passphrase-file \(empty): its first line is empty") == true)
+                "regdns: --passphrase-file \(empty): has an empty first line") == true)
     }
 
     @Test("P2P_PSK is the passphrase, below REGDNS_PASSPHRASE_FILE and flags; the cluster's name goes into the key")
@@ -123,30 +123,30 @@ struct GossipSettingsTests {
     @Test(
         "What cannot be is refused by name",
         arguments: [
-            (["join": ["10.0.0.1"]], "--join: there is no cluster without --gossip; add --gossip"),
-            (["gossip": ["off"], "gossip-key": [key]], "--gossip-key: there is no cluster without --gossip"),
-            (["allow-skew": ["true"]], "--allow-skew: there is no cluster without --gossip"),
-            (["gossip": ["10.0.0.1"]], "--gossip: '10.0.0.1' is not an address to listen on; write IP:PORT"),
+            (["join": ["10.0.0.1"]], "--join: clustering is off without --gossip; add --gossip"),
+            (["gossip": ["off"], "gossip-key": [key]], "--gossip-key: clustering is off without --gossip"),
+            (["allow-skew": ["true"]], "--allow-skew: clustering is off without --gossip"),
+            (["gossip": ["10.0.0.1"]], "--gossip: '10.0.0.1' is not a listen address; write IP:PORT"),
             (
                 ["gossip": ["127.0.0.1:1"], "store": ["etcd"], "store-address": ["h"]],
-                "--gossip 127.0.0.1:1: the store is etcd, which the nodes share already; leave one"
+                "--gossip 127.0.0.1:1: the store is etcd, so the nodes already share their data; remove either"
             ),
             (
                 ["gossip": ["192.0.2.1:1"]],
-                "--gossip 192.0.2.1:1: without a key it is open to everybody who reaches the public address "
+                "--gossip 192.0.2.1:1: without a gossip key, anyone who can reach the public address "
                     + "192.0.2.1:1; add --gossip-key or --passphrase-file"
             ),
             (
                 ["gossip": ["127.0.0.1:1"], "advertise": ["192.0.2.1:1"]],
-                "--gossip 127.0.0.1:1: without a key it is open to everybody who reaches the public address"
+                "--gossip 127.0.0.1:1: without a gossip key, anyone who can reach the public address"
             ),
             (
                 ["gossip": ["127.0.0.1:1"], "advertise": ["0.0.0.0:1"]],
-                "--advertise 0.0.0.0:1: nobody can reach that address"
+                "--advertise 0.0.0.0:1: other nodes cannot connect to a wildcard address"
             ),
-            (["gossip": ["127.0.0.1:1"], "join": ["a b"]], "--join: 'a b' is not a member's address; write HOST:PORT"),
-            (["gossip": ["127.0.0.1:1"], "join": ["h:0"]], "--join: 'h:0' is not a member's address"),
-            (["gossip": ["127.0.0.1:1"], "join-dns": ["h:99999"]], "--join-dns: 'h:99999' is not a member's address"),
+            (["gossip": ["127.0.0.1:1"], "join": ["a b"]], "--join: 'a b' is not a member address; use HOST:PORT"),
+            (["gossip": ["127.0.0.1:1"], "join": ["h:0"]], "--join: 'h:0' is not a member address"),
+            (["gossip": ["127.0.0.1:1"], "join-dns": ["h:99999"]], "--join-dns: 'h:99999' is not a member address"),
             (["gossip": ["127.0.0.1:1"], "join-dir": ["/etc/hostname"]], "--join-dir /etc/hostname: is no folder"),
             (
                 ["gossip": ["127.0.0.1:1"], "gossip-key": ["\(key),c2hvcnQ="]],
@@ -168,11 +168,11 @@ struct GossipSettingsTests {
             ),
             (
                 ["gossip": ["127.0.0.1:1"], "passphrase-file": ["$P2P_PSK"]],
-                "--passphrase-file $P2P_PSK: there is no such variable"
+                "--passphrase-file $P2P_PSK: the variable is not set"
             ),
             (["gossip": ["127.0.0.1:1"], "gossip-profile": ["slow"]], "--gossip-profile: 'slow' is not one of"),
             (["gossip": ["127.0.0.1:1"], "min-peers": ["-1"]], "--min-peers: '-1' is not a whole number"),
-            (["gossip": ["127.0.0.1:1"], "cluster-name": [""]], "--cluster-name: '' is not a name"),
+            (["gossip": ["127.0.0.1:1"], "cluster-name": [""]], "--cluster-name: '' is not a valid cluster name"),
         ] as [([String: [String]], String)])
     func errors(flags: [String: [String]], expected: String) {
         let failure = failure(flags)
@@ -192,11 +192,11 @@ struct GossipSettingsTests {
         let settings = try settings([:], environment: ["P2P_PSK": "secret", "A8_CLUSTER_DIR": "/tmp/sd-cluster"])
         #expect(
             settings.warnings.sorted() == [
-                "A8_CLUSTER_DIR has no effect: there is no cluster without --gossip",
-                "P2P_PSK has no effect: there is no cluster without --gossip",
+                "A8_CLUSTER_DIR has no effect: clustering is off without --gossip",
+                "P2P_PSK has no effect: clustering is off without --gossip",
             ])
         let own = failure([:], environment: ["REGDNS_JOIN": "10.0.0.1"])
-        #expect(own?.hasPrefix("regdns: REGDNS_JOIN: there is no cluster without --gossip") == true)
+        #expect(own?.hasPrefix("regdns: REGDNS_JOIN: clustering is off without --gossip") == true)
         let choice = try choice([:], environment: ["A8_CLUSTER_DIR": "/nonexistent/sd-cluster"])
         #expect(choice.directory == "/nonexistent/sd-cluster")
     }

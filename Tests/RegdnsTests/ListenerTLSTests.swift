@@ -155,9 +155,9 @@ struct ListenerTLSTests {
         for (flags, status, words) in [
             (trust, 3, "the server demands a client certificate, and we have none; see that --server"),
             (trust + ["--cert", client.certificate], 2, "--cert (without --key) \(client.certificate): holds no"),
-            (trust + ["--key", client.key], 2, "--key \(client.key): the certificate that it is the key of is not"),
+            (trust + ["--key", client.key], 2, "--key \(client.key): the private key has no certificate"),
             (trust + ["--cert", client.certificate, "--key", server.key], 2, "--key \(server.key): is not the key of"),
-            (["--cacert", "/none.pem"], 2, "--cacert /none.pem: does not exist; name a PEM file"),
+            (["--cacert", "/none.pem"], 2, "--cacert /none.pem: does not exist; specify a readable PEM file"),
             (["--cacert", client.key], 2, "--cacert \(client.key): holds no certificate, or a broken one; expected:"),
         ] {
             let ended = try await RegdnsProcess.run(["list", "--server", url] + flags)
@@ -257,8 +257,8 @@ struct ListenerTLSTests {
     @Test(
         "Settings that make no server",
         arguments: [
-            (["--tls-cert"], "its key is not given; add --tls-key"),
-            (["--tls-key"], "the certificate that it is the key of is not given; add --tls-cert"),
+            (["--tls-cert"], "the certificate has no private key; add --tls-key"),
+            (["--tls-key"], "the private key has no certificate; add --tls-cert"),
             (["--tls-client-ca"], "TLS requires a server certificate; add --tls-cert and --tls-key"),
             (["--tls-cert", "--tls-key"], "holds no certificate, or a broken one"),
         ])

@@ -107,7 +107,7 @@ struct OperatorTextTests {
         let settings = try ServeSettings(SettingValues(flags: flags, environment: [:]), hostName: "host")
         #expect(settings.warnings.count == places.count)
         for (warning, place) in zip(settings.warnings, places) {
-            #expect(warning.hasPrefix(place + " asks nobody who they are"), "\(warning)")
+            #expect(warning.hasPrefix(place + " has no authentication"), "\(warning)")
         }
     }
 
@@ -125,7 +125,8 @@ struct OperatorTextTests {
         }
         func help(_ name: String) -> String { SettingTable.byName[name]?.fullHelp ?? "" }
         #expect(help("dns-tls") == "DNS over TLS (RFC 7858). (\(mark); default: off)")
-        #expect(help("store") == "Where the truth lives. (default: memory)")
+        #expect(
+            help("data-dir") == "Directory in which to persist the registry across restarts. (default: memory only)")
         #expect(help("insecure") == SettingTable.byName["insecure"]?.help)
     }
 

@@ -42,7 +42,7 @@ struct RegistratorProgramTests {
             ("-foo consul:", "regdns: command line: '-foo' is no flag of registrator"),
             ("-ip here consul:", "regdns: -ip: 'here' is not an IP address"),
             ("-tags {{.Name consul:", "regdns: -tags: the template has {{ without }}"),
-            ("-deregister never consul:", "regdns: -deregister: 'never' is not one of its words"),
+            ("-deregister never consul:", "regdns: -deregister: 'never' is not a valid choice"),
             ("-ttl 30 consul:", "regdns: -ttl 30 and -ttl-refresh 0: registrations would end"),
             ("-ttl 30 -ttl-refresh 30 consul:", "regdns: -ttl 30 and -ttl-refresh 30: registrations would end"),
             ("-resync -1 consul:", "regdns: -resync: '-1' is no whole number from 0 on"),

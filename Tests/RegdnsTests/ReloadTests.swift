@@ -129,7 +129,7 @@ struct ReloadTests {
         let server = try await Server("forward: off\nttl: 50\n")
         let cases = [
             ("ttl: 60\nlease-min: never\n", "regdns.yaml:2: lease-min: 'never' is not a duration"),
-            ("ttl: 60\nlease-min: 1h\n", "1h is longer than the longest lease"),
+            ("ttl: 60\nlease-min: 1h\n", "1h is longer than the maximum lease"),
             ("ttl: 60\nzones: /nonexistent/zones\n", "/nonexistent/zones"),
             ("ttl: 60\nforward: /etc\n", "--forward /etc"),
             ("ttl: [60\n", "is no YAML"),

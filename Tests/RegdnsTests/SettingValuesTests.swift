@@ -143,34 +143,37 @@ struct SettingValuesTests {
     @Test(
         "Errors name the place, the value, and what was expected",
         arguments: [
-            (["ttl": ["abc"]], "regdns: --ttl: 'abc' is not a number of seconds; write whole seconds like 3600, or 1h"),
+            (
+                ["ttl": ["abc"]],
+                "regdns: --ttl: 'abc' is not a number of seconds; use whole seconds, such as 3600 or 1h"
+            ),
             (
                 ["dns": ["127.0.0.1"]],
-                "regdns: --dns: '127.0.0.1' is not an address to listen on; "
-                    + "write IP:PORT like 127.0.0.1:5354 or [::]:53, or off"
+                "regdns: --dns: '127.0.0.1' is not a listen address; "
+                    + "use IP:PORT such as 127.0.0.1:5354 or [::]:53, or off"
             ),
             (
                 ["dns": ["off", "127.0.0.1:1"]],
-                "regdns: --dns: 'off' stands beside other values; "
-                    + "write off alone, or leave it out"
+                "regdns: --dns: 'off' cannot be combined with other values; "
+                    + "remove either 'off' or the other values"
             ),
             (
                 ["lease-min": ["20m"]],
-                "regdns: --lease-min: 20m is longer than the longest lease, 10m; "
+                "regdns: --lease-min: 20m is longer than the maximum lease, 10m; "
                     + "lower --lease-min or raise --lease-max"
             ),
             (
                 ["lease-default": ["0s"]],
-                "regdns: --lease-default: a lease of 0s ends at once; write a longer one, like 30s"
+                "regdns: --lease-default: a lease of 0s would expire immediately; use a longer duration, such as 30s"
             ),
             (
                 ["domain": ["a..b"]],
-                "regdns: --domain: 'a..b' is not a domain name: empty label at octet 2; write a name like skydns.local"
+                "regdns: --domain: 'a..b' is not a domain name: empty label at octet 2; use a name such as skydns.local"
             ),
             (
                 ["http": ["0.0.0.0:80"]],
-                "regdns: --http 0.0.0.0:80: others could change registrations there, "
-                    + "for --auth is none; listen on 127.0.0.1, or add --insecure to allow it"
+                "regdns: --http 0.0.0.0:80: with --auth none, anyone on the network could change registrations; "
+                    + "use --auth jwt, listen on 127.0.0.1, or add --insecure to allow this"
             ),
             (
                 ["catalog-kubernetes": ["https://"]],
@@ -207,30 +210,30 @@ struct SettingValuesTests {
             ),
             (
                 ["store": ["redis"]],
-                "regdns: --store redis: nobody says where Redis is; add --store-address redis://10.0.0.1:6379"
+                "regdns: --store redis: the address of Redis is missing; add --store-address redis://10.0.0.1:6379"
             ),
             (
                 ["auth": ["none", "jwt"]],
-                "regdns: --auth jwt: there is no key that tokens could be checked with; "
+                "regdns: --auth jwt: no key is configured to verify tokens; "
                     + "add --jwt-secret-file or --jwt-key-file"
             ),
             (
-                ["auth": ["magic"]], "regdns: --auth: 'magic' is not one of its words; write none, trusted, jwt"
+                ["auth": ["magic"]], "regdns: --auth: 'magic' is not a valid choice; use none, trusted or jwt"
             ),
             (
                 ["auth": ["jwt"], "jwt-secret-file": ["/nonexistent"]],
                 "regdns: --jwt-secret-file /nonexistent: does not exist; "
-                    + "name a file that holds the secret alone; 'regdns keygen token' makes one"
+                    + "specify a file that contains only the secret; create one with 'regdns keygen token'"
             ),
             (
                 ["auth": ["jwt"], "jwt-key-file": ["/etc/hostname"]],
-                "regdns: --jwt-key-file /etc/hostname: it has no public key; expected: a PEM file with "
+                "regdns: --jwt-key-file /etc/hostname: it has no public key; expected a PEM file with "
                     + "BEGIN PUBLIC KEY, or a JWKS file with keys for RS256, ES256 or EdDSA"
             ),
             (
                 ["auth": ["trusted"], "operator-token-file": ["/dev/null"]],
                 "regdns: --operator-token-file /dev/null: is a device, not a regular file; "
-                    + "name a file that holds the secret alone; 'regdns keygen token' makes one"
+                    + "specify a file that contains only the secret; create one with 'regdns keygen token'"
             ),
             (
                 ["catalog-eureka": ["http://user:secret@h:99999/eureka"]],
@@ -249,26 +252,26 @@ struct SettingValuesTests {
             ),
             (
                 ["store": ["etcd"]],
-                "regdns: --store etcd: nobody says where the cluster is; add "
+                "regdns: --store etcd: the address of the etcd cluster is missing; add "
                     + "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379"
             ),
             (
                 ["store": ["etcd"], "store-address": ["redis://h:6379"]],
-                "regdns: --store-address: one of its values has no scheme that etcd speaks; write "
+                "regdns: --store-address: an etcd URL must start with http:// or https://; use "
                     + "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379"
             ),
             (
                 ["store": ["etcd"], "store-address": ["http://h:1,http://h:99999"]],
-                "regdns: --store-address: one of its values is no address of an etcd member; write "
-                    + "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379; the user is --store-user"
+                "regdns: --store-address: contains an invalid etcd URL; use "
+                    + "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379, and put the user name in --store-user"
             ),
             (
                 ["store": ["etcd"], "store-address": ["h"], "store-user": ["root"]],
-                "regdns: --store-user root: there is no password for it; add --store-password-file"
+                "regdns: --store-user root: the user has no password; add --store-password-file"
             ),
             (
                 ["store": ["etcd"], "store-address": ["h"], "store-password-file": ["/nonexistent"]],
-                "regdns: --store-password-file: there is no user whose password it is; add --store-user"
+                "regdns: --store-password-file: the password has no user name; add --store-user"
             ),
             (
                 [
@@ -276,23 +279,23 @@ struct SettingValuesTests {
                     "store-password-file": ["/nonexistent"],
                 ],
                 "regdns: --store-password-file /nonexistent: does not exist; "
-                    + "name a file that holds the password alone"
+                    + "specify a file that contains only the password"
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-cert": ["/c.pem"]],
-                "regdns: --store-cert /c.pem: its key is not given; add --store-key"
+                "regdns: --store-cert /c.pem: the certificate has no private key; add --store-key"
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-key": ["/c.key"]],
-                "regdns: --store-key /c.key: the certificate that it is the key of is not given; add --store-cert"
+                "regdns: --store-key /c.key: the private key has no certificate; add --store-cert"
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-ca": ["/nonexistent"]],
-                "regdns: --store-ca /nonexistent: does not exist; name a PEM file that this user may read"
+                "regdns: --store-ca /nonexistent: does not exist; specify a readable PEM file"
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-ca": ["/"]],
-                "regdns: --store-ca /: is a directory; name a PEM file that this user may read"
+                "regdns: --store-ca /: is a directory; specify a readable PEM file"
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-ca": ["/etc/hostname"]],
@@ -301,24 +304,24 @@ struct SettingValuesTests {
             ),
             (
                 ["store": ["etcd"], "store-address": ["http://h,http://i"], "store-ca": ["/etc/hostname"]],
-                "regdns: --store-ca /etc/hostname: no address of the store is https, nothing would be encrypted; "
-                    + "write --store-address https://…, or leave it out"
+                "regdns: --store-ca /etc/hostname: no store address uses https://, so TLS is off; "
+                    + "use https:// in --store-address, or remove this setting"
             ),
             (
                 ["path-prefix": ["/"]],
-                "regdns: --path-prefix: '/' is not the beginning of a path; write a word like skydns"
+                "regdns: --path-prefix: '/' is not a valid key prefix; use 1 to 255 bytes, such as skydns"
             ),
             (
                 ["consul-datacenter": ["a.b"]],
-                "regdns: --consul-datacenter: 'a.b' cannot stand in a name of the DNS; write letters, digits and "
-                    + "hyphens like dc1"
+                "regdns: --consul-datacenter: 'a.b' is not a valid DNS label; use letters, digits and "
+                    + "hyphens, such as dc1"
             ),
             (
                 ["consul-domain": ["skydns.local"]],
-                "regdns: --consul-domain: skydns.local. is a domain of the namespace default already; write one that "
-                    + "has no other names, like consul"
+                "regdns: --consul-domain: skydns.local. is already a domain of the namespace default; "
+                    + "use a separate domain, such as consul"
             ),
-            (["node": ["a b"]], "regdns: --node: 'a b' is not a node name; write a word of at most 255 bytes"),
+            (["node": ["a b"]], "regdns: --node: 'a b' is not a valid node name; use 1 to 255 bytes without spaces"),
         ])
     func errors(flags: [String: [String]], expected: String) {
         #expect(failure(flags: flags) == expected)
@@ -351,22 +354,23 @@ struct SettingValuesTests {
     @Test(
         "Errors in variables and files name them",
         arguments: [
-            ("lese-min: 1s", "/etc/regdns.yaml:1: lese-min: is no setting; did you mean 'lease-min'?"),
-            ("lease:\n  mim: 1s", "/etc/regdns.yaml:2: lease.mim: is no setting; did you mean 'lease-min'?"),
-            ("leese:\n  min: 1s", "/etc/regdns.yaml:1: leese: is no setting;"),
+            ("lese-min: 1s", "/etc/regdns.yaml:1: lese-min: is not a known setting; did you mean 'lease-min'?"),
+            ("lease:\n  mim: 1s", "/etc/regdns.yaml:2: lease.mim: is not a known setting; did you mean 'lease-min'?"),
+            ("leese:\n  min: 1s", "/etc/regdns.yaml:1: leese: is not a known setting;"),
             (
                 "lease: 30s",
-                "/etc/regdns.yaml:1: lease: is no setting; did you mean lease-default or lease-min or lease-max?"
+                "/etc/regdns.yaml:1: lease: is not a known setting; "
+                    + "did you mean lease-default or lease-min or lease-max?"
             ),
-            ("dns-xpd: eth0", "/etc/regdns.yaml:1: dns-xpd: is no setting; did you mean 'dns-xdp'?"),
-            ("lease-max: 5s", "/etc/regdns.yaml:1: lease-max: 5s is shorter than the shortest lease, 10s;"),
+            ("dns-xpd: eth0", "/etc/regdns.yaml:1: dns-xpd: is not a known setting; did you mean 'dns-xdp'?"),
+            ("lease-max: 5s", "/etc/regdns.yaml:1: lease-max: 5s is shorter than the minimum lease, 10s;"),
             ("\nttl: soon", "/etc/regdns.yaml:2: ttl: 'soon' is not a number of seconds"),
             ("ttl: 1\nttl: 2", "/etc/regdns.yaml:"),
-            ("lease-min: 1s\nlease:\n  min: 2s", "/etc/regdns.yaml:3: lease.min: is given twice"),
-            ("- a", "/etc/regdns.yaml:1: the file is no mapping"),
+            ("lease-min: 1s\nlease:\n  min: 2s", "/etc/regdns.yaml:3: lease.min: is set twice"),
+            ("- a", "/etc/regdns.yaml:1: the file is not a YAML mapping"),
             ("ttl: [1", "/etc/regdns.yaml:"),
-            ("dns: [[a]]", "/etc/regdns.yaml:1: dns: is a list of lists or mappings"),
-            ("ttl: {a: 1}", "/etc/regdns.yaml:1: ttl: is no setting"),
+            ("dns: [[a]]", "/etc/regdns.yaml:1: dns: contains a nested list"),
+            ("ttl: {a: 1}", "/etc/regdns.yaml:1: ttl: does not take a mapping"),
         ])
     func fileErrors(text: String, expected: String) throws {
         let message = try #require(failure(file: text))
@@ -377,9 +381,9 @@ struct SettingValuesTests {
     @Test("Errors in the environment name the variable")
     func variableErrors() throws {
         let message = try #require(failure(environment: ["SKYDNS_ADDR": "nowhere"]))
-        #expect(message.hasPrefix("regdns: SKYDNS_ADDR: 'nowhere' is not an address to listen on"))
+        #expect(message.hasPrefix("regdns: SKYDNS_ADDR: 'nowhere' is not a listen address"))
         let etcd = try #require(failure(environment: ["REGDNS_STORE": "etcd", "ETCD_MACHINES": "ftp://10.0.0.1:2379"]))
-        #expect(etcd.hasPrefix("regdns: ETCD_MACHINES: one of its values has no scheme that etcd speaks"))
+        #expect(etcd.hasPrefix("regdns: ETCD_MACHINES: an etcd URL must start with http:// or https://"))
     }
 
     @Test("The store's addresses, with and without scheme and port; without the store they are only warned of")
@@ -426,7 +430,7 @@ struct SettingValuesTests {
         #expect(
             failure(flags: flags)
                 == "regdns: --store-key \(stranger.key): is not the key of the certificate; "
-                + "expected: the key that belongs to it")
+                + "expected the key that belongs to it")
     }
 
     @Test("Unknown variables are told with the nearest known one")

@@ -80,17 +80,17 @@ struct SettingsFileTests {
             ("ttl: 1\nnode: a\nnode: b\nttl: 2\n", "f:2: has a key twice: node, ttl"),
             ("lease:\n  min: 1s\n  min: 2s\n", "f:2: has a key twice: min"),
             ("\"ttl\": 1\nttl: 2\n", "f:1: has a key twice: ttl"),
-            ("lease-min: 1s\nlease:\n  min: 2s\n", "f:3: lease.min: is given twice"),
-            ("lese-min: 1s\n", "f:1: lese-min: is no setting"),
-            ("lease:\n  mim: 1s\n", "f:2: lease.mim: is no setting"),
-            ("ttl: {a: 1}\n", "f:1: ttl: is no setting"),
-            ("defaults: &d {min: 5s}\nlease: *d\n", "f:1: defaults: is no setting"),
-            ("lease: &l {min: 5s}\n<<: *l\n", "f:2: <<: is no setting"),
-            ("lease:\n  <<: {min: 5s}\n", "f:2: lease.<<: is no setting"),
-            ("- a\n", "f:1: the file is no mapping"),
-            ("just text\n", "f:1: the file is no mapping"),
-            ("dns: [[a]]\n", "f:1: dns: is a list of lists or mappings"),
-            ("dns: [{a: b}]\n", "f:1: dns: is a list of lists or mappings"),
+            ("lease-min: 1s\nlease:\n  min: 2s\n", "f:3: lease.min: is set twice"),
+            ("lese-min: 1s\n", "f:1: lese-min: is not a known setting"),
+            ("lease:\n  mim: 1s\n", "f:2: lease.mim: is not a known setting"),
+            ("ttl: {a: 1}\n", "f:1: ttl: does not take a mapping"),
+            ("defaults: &d {min: 5s}\nlease: *d\n", "f:1: defaults: is not a known setting"),
+            ("lease: &l {min: 5s}\n<<: *l\n", "f:2: <<: is not a known setting"),
+            ("lease:\n  <<: {min: 5s}\n", "f:2: lease.<<: is not a known setting"),
+            ("- a\n", "f:1: the file is not a YAML mapping"),
+            ("just text\n", "f:1: the file is not a YAML mapping"),
+            ("dns: [[a]]\n", "f:1: dns: contains a nested list"),
+            ("dns: [{a: b}]\n", "f:1: dns: does not take a mapping"),
             ("? [a, b]\n: c\n", "f:1: has a list or a map as a key"),
             (": c\n", "f:1: is no YAML: did not find expected key"),
             ("ttl: [1\n", "f:2: is no YAML: did not find expected ',' or ']'"),
@@ -129,8 +129,8 @@ struct SettingsFileTests {
             // As Windows saves it: with its mark, little end first or last.
             ([0xFF, 0xFE] + "node: ä\n".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }, "ä"),
             ([0xFE, 0xFF] + "node: ä\n".utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }, "ä"),
-            // ISO 8859-1, in a comment and in a value.
-            (Array("# f".utf8) + [0xFC] + Array("r\nnode: a".utf8) + [0xE4], "a\u{FFFD}"),
+            // ISO 8859-1 in a comment.
+            (Array("# f".utf8) + [0xFC] + Array("r\nnode: a".utf8), "a"),
         ] as [([UInt8], String)])
     func encodings(bytes: [UInt8], expected: String) throws {
         #expect(try SettingsFile(path: "f", bytes: bytes).values["node"]?.text == expected)

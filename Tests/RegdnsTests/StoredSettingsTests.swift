@@ -47,7 +47,7 @@ struct StoredSettingsTests {
     func precedence() throws {
         let won = try overruled(#"{"domain":"cluster.local","ttl":30}"#, ["domain": ["own.local"]])
         #expect("\(won.domain)" == "cluster.local." && won.ttl == 30)
-        #expect(won.warnings == ["--domain has no effect: /skydns/config in the store says cluster.local"])
+        #expect(won.warnings == ["--domain has no effect: /skydns/config in the store overrides it with cluster.local"])
         let value = try overruled(#"{"ttl":99999999999,"min_ttl":5}"#, [:])
         #expect(value.ttl == 3_600 && value.minTTL == 5)
         #expect(value.warnings.count == 1 && value.warnings[0].hasPrefix("/skydns/config in the store: ttl has no"))
@@ -87,7 +87,8 @@ struct StoredSettingsTests {
             #expect(shown.output.contains(row), "\(shown.output)")
         }
         let server = try await RunningServer(store + ["--domain", "own.test"])
-        _ = try await server.process.error(containing: "--domain has no effect: /skydns/config in the store says")
+        _ = try await server.process.error(
+            containing: "--domain has no effect: /skydns/config in the store overrides it with")
         let added = try await server.run("add", "web", "10.0.0.7:8000", "--lease", "60s")
         #expect(added.status == 0, "\(added.errors)")
         #expect(try await server.run("lookup", "web.cluster.test").output == "10.0.0.7\n")

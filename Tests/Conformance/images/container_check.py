@@ -106,7 +106,7 @@ def serves():
     line = run("plain", *HARD, "--publish", "8080:8080", "--publish", "5354:5354/udp", "--publish", "2379:2379")
     check("it serves on all interfaces", "dns=0.0.0.0:5354 http=0.0.0.0:8080 etcd=0.0.0.0:2379" in line, line)
     logs = bench.run("docker", "logs", "plain").stderr
-    check("and says that nobody is asked who they are", "8080 asks nobody who they are" in logs, logs)
+    check("and says that nobody is asked who they are", "8080 has no authentication" in logs, logs)
     check("it is healthy", until(lambda: health("plain"), "healthy") == "healthy", docker("inspect", "plain"))
     regdns("add", "web", "10.0.0.7:8000", "--lease", "never")
     check("what is registered is answered", regdns("lookup", "web.skydns.local") == "10.0.0.7")
@@ -146,7 +146,7 @@ def takes_settings():
     refused = bench.run("docker", "run", "--rm", "--user", "1000", "regdns")
     check(
         "one who may not write the volume is told so", refused.returncode == 2 and refused.stderr.count("\n") == 1
-        and "/var/lib/regdns: this user may not write in it" in refused.stderr, refused)
+        and "/var/lib/regdns: is not writable by this user" in refused.stderr, refused)
 
 
 def speaks_tls():
