@@ -1,5 +1,5 @@
-# What is set for the service of this machine. /etc/regdns/environment wins over it: the installation writes that file
-# when other programs have these ports.
+# Settings for the regdns service on this machine. Variables in /etc/regdns/environment override this file; the
+# package creates that file if other programs already use the default ports.
 dns: [127.0.0.1:53, 127.0.0.1:5354]
 data-dir: /var/lib/regdns
 

@@ -135,14 +135,14 @@ beside() {
     local unit=$1 before
     quietly systemctl start "$unit" || return
     before=$(process "$unit")
-    install_package "$newer" && grep -A 3 '^regdns answers' "$work/output" >"$work/advice" || return
+    install_package "$newer" && grep -A 3 '^regdns serves' "$work/output" >"$work/advice" || return
     is "$before" systemctl show --property=MainPID --value "$unit" && is active systemctl is-active regdns || return
     quietly regdns add web 10.0.0.7:8000 --lease never && answers_at 127.0.0.1:5354 || return
     if [ "$unit" = named ]; then
         quietly sh -ec 'cat /usr/share/regdns/named.conf >>/etc/bind/named.conf.local
             sed -i "s/^};/    validate-except { \"skydns.local\"; };\n};/" /etc/bind/named.conf.options; rndc reconfig'
     else
-        quietly sh -ec "$(sed -n 's/^To have .* ask it for skydns.local: //p; s/^and then: //p' "$work/advice")"
+        quietly sh -ec "$(sed -n 's/^To resolve skydns.local through [^:]*: //p; s/^Then run: //p' "$work/advice")"
     fi || { cat "$work/advice" && return 1; }
     answers_at "$2"
 }

@@ -69,10 +69,11 @@ Depends: ${libraries#*=}
 Suggests: systemd
 Section: net
 Priority: optional
-Description: service registry that the DNS answers
- Programs register over HTTP or etcd's API, and everything that can resolve a
- name finds them. It speaks the APIs of SkyDNS, Amalgam8, Eureka and Consul,
- and takes the command lines of Registrator and other programs.
+Description: service registry with a built-in DNS server
+ regdns provides service discovery: programs register over HTTP or the etcd
+ API, and any DNS client can resolve them. It implements the SkyDNS, Amalgam8,
+ Eureka and Consul APIs, and accepts the command lines of Registrator and
+ several other programs that it replaces.
 TEXT
 package=$packages/regdns_${version}_$architecture.deb
 dpkg-deb --root-owner-group "${compression[@]}" --build "$root" "$package" >/dev/null

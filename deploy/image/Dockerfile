@@ -13,7 +13,7 @@ COPY --from=build --chown=65532:65532 /image/var/lib/regdns /var/lib/regdns
 ARG VERSION=unknown
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title=regdns
-LABEL org.opencontainers.image.description="A service registry that the DNS answers"
+LABEL org.opencontainers.image.description="A service registry with a built-in DNS server"
 LABEL org.opencontainers.image.licenses=Apache-2.0
 LABEL org.opencontainers.image.version=$VERSION
 LABEL org.opencontainers.image.revision=$REVISION

@@ -1,7 +1,7 @@
-# The settings of the container image. Variables and flags win over them; mount a file in its place to have your own.
+# Settings of the container image. Override them with flags or variables, or mount your own file at this path.
 dns: 0.0.0.0:5354
 http: 0.0.0.0:8080
 etcd: 0.0.0.0:2379
-# A container is reached where its ports are published, and in its network. The log says what that means.
+# Allows unauthenticated HTTP from the container's network and its published ports. regdns logs a warning about it.
 insecure: true
 data-dir: /var/lib/regdns
