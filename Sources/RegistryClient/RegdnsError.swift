@@ -1,3 +1,5 @@
+package import TLS
+
 /// Why a call to the registry came to nothing.
 public struct RegdnsError: Error, Hashable, Sendable, CustomStringConvertible {
     /// What kind of failure it is. More may come: a `switch` needs a `default`.
@@ -31,6 +33,8 @@ public struct RegdnsError: Error, Hashable, Sendable, CustomStringConvertible {
     public let why: String
     /// The status of the server's answer (RFC 9110 §15); nil without one.
     public let status: Int?
+    /// Set if the client and the server disagree about TLS.
+    package var tlsCause: TLSFailureCause?
 
     package init(_ code: Code, servers: [String], why: String, status: Int? = nil) {
         self.code = code

@@ -185,6 +185,10 @@ package final class Router: HTTPResponder {
         case .failure(let error): answer = manners.answer(to: error)
         }
         manners.complete(&answer, to: call)
+        // Lets a client distinguish this server from an older one that ignores the header.
+        if let namespace, call.headers[NamespaceHeader.name] != nil {
+            answer.headers[NamespaceHeader.name] = namespace.tenant
+        }
         note(operation.name, answer, call, start, namespace)
         return answer
     }

@@ -62,13 +62,15 @@ package struct ServerLink: Sendable {
         request.isRepeatable = true
         request.waits = HTTPWaits(answer: nil, silence: nil, whole: deadline)
         let asked = request
-        return try await turns.take { () async throws(RegdnsError) in
+        let reply: HTTPReply = try await turns.take { () async throws(RegdnsError) in
             do throws(HTTPFailure) {
                 return try await agent.send(asked)
             } catch {
                 throw failure(error)
             }
         }
+        try checkNamespaceAcknowledged(status: reply.status, reply.headers)
+        return reply
     }
 
     /// Sends a GET and returns when the head of the reply is here. Whoever has the body reads it at his pace, and calls
@@ -81,11 +83,19 @@ package struct ServerLink: Sendable {
         var request = request(.GET, path)
         request.headers.add(contentsOf: headers)
         request.waits = HTTPWaits(answer: deadline, silence: silence)
+        let response: (head: HTTPResponseHead, body: HTTPBody)
         do throws(HTTPFailure) {
-            return try await agent.open(request)
+            response = try await agent.open(request)
         } catch {
             throw failure(error)
         }
+        do throws(RegdnsError) {
+            try checkNamespaceAcknowledged(status: Int(response.head.status.code), response.head.headers)
+        } catch {
+            response.body.finish()
+            throw error
+        }
+        return (response.head, response.body)
     }
 
     private func request(
@@ -93,7 +103,7 @@ package struct ServerLink: Sendable {
     ) -> HTTPRequest {
         var request = HTTPRequest(method, address.prefix + path, headers: ["User-Agent": name], body: body)
         if let token { request.credentials.add(name: "Authorization", value: "Bearer \(token)") }
-        if let namespace { request.credentials.add(name: "X-Regdns-Namespace", value: namespace) }
+        if let namespace { request.credentials.add(name: Self.namespaceHeader, value: namespace) }
         if body != nil { request.headers.add(name: "Content-Type", value: type) }
         return request
     }
@@ -103,19 +113,38 @@ package struct ServerLink: Sendable {
         switch failure.kind {
         case .cancelled: self.failure(.cancelled, failure.why)
         case .time(let limit): self.failure(.unreachable, "did not answer within \(DurationText.format(limit))")
-        default: self.failure(.unreachable, failure.why)
+        default: self.failure(.unreachable, failure.why, tlsCause: failure.tlsCause)
         }
     }
 
-    func failure(_ code: RegdnsError.Code, _ why: String, status: Int? = nil) -> RegdnsError {
-        RegdnsError(code, servers: [address.description], why: why, status: status)
+    func failure(
+        _ code: RegdnsError.Code, _ why: String, status: Int? = nil, tlsCause: TLSFailureCause? = nil
+    ) -> RegdnsError {
+        var error = RegdnsError(code, servers: [address.description], why: why, status: status)
+        error.tlsCause = tlsCause
+        return error
     }
+
+    /// Throws if a successful response does not acknowledge the namespace header, which older servers ignore.
+    private func checkNamespaceAcknowledged(status: Int, _ headers: HTTPHeaders) throws(RegdnsError) {
+        guard namespace != nil, status < 300, !headers.contains(name: Self.namespaceHeader) else { return }
+        throw failure(
+            .refused, "ignored the requested namespace and used the token's own, probably because it is too old",
+            status: status)
+    }
+
+    private static let namespaceHeader = "X-Regdns-Namespace"
 
     // MARK: Replies
 
     /// The reply, if it says that what was asked for is done.
     package func accepted(_ reply: HTTPReply) throws(RegdnsError) -> HTTPReply {
         guard reply.status >= 300 else { return reply }
+        // regdns and Go servers respond to plain HTTP on a TLS port with one line of text that mentions HTTPS.
+        if reply.status == 400, !address.origin.isSecure, Self.line(reply)?.contains("HTTPS") == true {
+            throw failure(
+                .refused, "requires HTTPS, but the request used plain HTTP", status: 400, tlsCause: .peerRequiresTLS)
+        }
         let json = try? JSONValue.parse(reply.body)
         let words = json?.member("Error")?.stringValue ?? Self.line(reply) ?? "status \(reply.status)"
         // Servers of before have the reason in the head alone.

@@ -1,24 +1,43 @@
 import RegistryClient
+import TLS
 
 extension UserError {
     /// Why servers could not be had or refuse, and what to do.
     init(_ error: RegdnsError) {
         let isAnswer = error.status != nil
-        let remedy =
-            switch error.status {
-            case nil:
-                error.servers.contains { $0.hasPrefix("https:") }
-                    ? "see that --server names one that runs, and --cacert, --cert and --key the certificates for it"
-                    : "start one with 'regdns serve', or name it with --server"
-            case let status? where status < 300: "check that --server names the HTTP listener of a regdns server"
-            case 301, 308: "name it by https:// in --server: it takes no other requests"
-            case 401: "give a valid --token or --namespace"
-            case 409: "'regdns status' shows what it runs with"
-            case 404, 410: "'regdns list' shows what is registered"
-            case let status? where status >= 500: "look into the server's log, 'regdns status' may say more"
-            default: "correct the request"
-            }
+        let remedy = error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(status: error.status, servers: error.servers)
         self.init(isAnswer ? .refused : .unreachable, what: error.subject, why: error.why, remedy: remedy)
+    }
+
+    private static func remedy(for cause: TLSFailureCause) -> String {
+        switch cause {
+        case .peerUsesPlaintext: "this port does not use TLS, so use an http:// URL in --server"
+        case .peerRequiresTLS: "use an https:// URL in --server, with --cacert if a private CA signed the certificate"
+        case .untrustedCertificate: "pass the CA that signed it with --cacert or \(ClientVariables.authorities)"
+        case .certificateOutsideValidity: "renew the server's certificate, or check the clock of this machine"
+        case .hostMismatch: "use a host name or address from the certificate in --server"
+        case .clientCertificateRequired: "pass a client certificate with --cert and --key"
+        case .certificateRejected:
+            "pass a valid client certificate, signed by the server's --tls-client-ca, with --cert"
+        }
+    }
+
+    private static func remedy(status: Int?, servers: [String]) -> String {
+        switch status {
+        case nil:
+            servers.contains { $0.hasPrefix("https:") }
+                ? "check that the server in --server is running, and check --cacert, --cert and --key"
+                : "start a server with 'regdns serve', or select another with --server"
+        case let status? where status < 300: "check that --server is the HTTP port of an up-to-date regdns server"
+        case 301, 308: "use an https:// URL in --server, because this server requires HTTPS"
+        case 401: "pass a valid --token or --token-file, or --namespace if the server uses --auth trusted"
+        case 403: "check the token, --namespace and --server"
+        case 409: "run 'regdns status' to see how the server is configured"
+        case 404, 410: "run 'regdns list' to see what is registered"
+        case 429: "try again later"
+        case let status? where status >= 500: "check the server's log and 'regdns status'"
+        default: "correct the request"
+        }
     }
 }
 
@@ -34,14 +53,15 @@ enum ClientNotice {
             failure.map { UserError($0.status, what: $0.what, why: $0.why, remedy: remedy).description }
         }
         switch notice.kind {
-        case .movedOn: return instead("\(notice.server) is asked instead")
+        case .movedOn: return instead("failing over to \(notice.server)")
         case .missedChanges:
-            return instead("\(notice.server) is asked instead, 'regdns list' shows what changed in between")
-        case .waiting: return failure.map { "\($0), or wait: it is tried again" }
-        case .recovered: return notice.id.map { "regdns: \($0): registered, the server is back" }
+            return instead("failing over to \(notice.server); changes may be missing, so run 'regdns list'")
+        case .waiting: return failure.map { "\($0) (retrying)" }
+        case .recovered:
+            return notice.id.map { "regdns: \($0): the server is reachable again and the instance is registered" }
         case .registeredAgain:
-            return notice.id.map { "regdns: \($0): the registration was gone; registering it again" }
-        case .leftBehind: return instead("it is gone when its lease ends")
+            return notice.id.map { "regdns: \($0): the registration was lost; registering again" }
+        case .leftBehind: return instead("the instance is removed when its lease expires")
         default: return "regdns: \(notice)"
         }
     }

@@ -49,6 +49,14 @@ import Glibc
         return StreamFile(descriptor, isOwn: true, names: isPlain ? (new, path) : nil)
     }
 
+    /// Creates a file with mode 0600. Fails if anything exists at `path`, even a dangling symbolic link.
+    static func creating(_ path: String) throws(Failure) -> StreamFile {
+        let descriptor = unsafe open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw .now }
+        // With both names equal, `finish` only syncs the file and `discard` removes it.
+        return StreamFile(descriptor, isOwn: true, names: (path, path))
+    }
+
     /// What comes next; empty at the end.
     func read(octetsMax: Int = 256 << 10) async throws(Failure) -> [UInt8] {
         let result: Result<[UInt8], Failure> = await withCheckedContinuation { continuation in
