@@ -27,10 +27,32 @@ struct PermanentLeaseTests {
         #expect(try await bench.ids() == [])
     }
 
-    @Test("Other values are unknown members, as before", arguments: [#""30s""#, #"{"a":1}"#, "30", "null"])
-    func others(lease: String) async throws {
-        let answer = await (try Bench()).ask(
-            .post, "/api/v1/instances", Bench.body("web", "a:1", #","lease":\#(lease),"ttl":45"#))
-        #expect(answer.status == .created && answer.text.contains(#""ttl":45"#), "\(answer.text)")
+    @Test(
+        "A numeric lease is a number of seconds, like ttl",
+        arguments: [
+            (#""lease":45"#, 45), (#""lease":45,"ttl":45"#, 45), (#""lease":45,"ttl":0"#, 45),
+            (#""lease":0,"ttl":45"#, 45), (#""lease":null,"ttl":45"#, 45), (#""lease":"","ttl":45"#, 45),
+            (#""lease":0"#, 30), (#""lease":1"#, 10), (#""lease":4294967295"#, 600),
+        ] as [(String, Int64)])
+    func numeric(fields: String, seconds: Int64) async throws {
+        let bench = try Bench()
+        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "a:1", "," + fields))
+        #expect(try JSONValue.parse(answer.bytes).member("ttl")?.int64Value == seconds, "\(answer.text)")
+        bench.clock.advance(milliseconds: seconds * 1_000 - 1_000)
+        _ = bench.registry.expireDue()
+        #expect(try await bench.ids().count == 1)
+        bench.clock.advance(milliseconds: 2_000)
+        _ = bench.registry.expireDue()
+        #expect(try await bench.ids() == [])
+    }
+
+    @Test(
+        "A lease of the wrong type, or one that contradicts ttl, is rejected",
+        arguments: [#""30s""#, #""Never""#, #"{"a":1}"#, "true", "-1", "1.5", "4294967296", #"30,"ttl":45"#])
+    func invalid(lease: String) async throws {
+        let bench = try Bench()
+        let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "a:1", #","lease":\#(lease)"#))
+        #expect(answer.status == .badRequest && answer.text.contains(#""detail":"lease: "#), "\(answer.text)")
+        #expect(try await bench.ids() == [])
     }
 }

@@ -40,7 +40,7 @@ package struct JSONMembers: Sendable {
     private func notUTF8(at offset: Int) -> String {
         let place = members.first { $0.text.contains(offset) }?.name ?? "body"
         let octet = HexText.upper([body[offset]])
-        return "\(place): the octet 0x\(octet) at byte \(offset) of the body is no UTF-8; write the body in UTF-8"
+        return "\(place): invalid UTF-8 byte 0x\(octet) at offset \(offset); encode the body as UTF-8"
     }
 
     private init(_ members: [(String, JSONValue)], path: String, in parent: JSONMembers) {
@@ -181,7 +181,8 @@ package struct JSONMembers: Sendable {
             && JSONText.matches(member.name.filter { $0 != "_" }, field: name)
     }
 
-    private func mismatch(_ name: String, _ value: JSONValue, expected: String) -> APIError {
+    /// The error for a field whose value has the wrong type.
+    package func mismatch(_ name: String, _ value: JSONValue, expected: String) -> APIError {
         let shown = String(decoding: value.serialized().prefix(60), as: UTF8.self)
         return failure.with(detail: "\(path)\(name): expected \(expected), got \(shown)")
     }

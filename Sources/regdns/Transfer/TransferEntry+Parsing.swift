@@ -32,7 +32,15 @@ extension TransferEntry {
             let ttl = instance.member("ttl")
             guard ttl == nil || ttl?.uint32Value != nil else { throw .expected("whole seconds in \"ttl\"") }
             var lease = ttl?.int64Value.map { Lease.seconds($0) } ?? .usual
-            if instance.member("lease")?.stringValue == "never" { lease = .never }
+            switch instance.member("lease") {
+            case nil, .null?, .string("")?, .number("0")?: break
+            case .string("never")?: lease = .never
+            case let value?:
+                guard let seconds = value.uint32Value, [0, seconds].contains(ttl?.uint32Value ?? 0) else {
+                    throw .expected("\"never\" or whole seconds in \"lease\", and no different \"ttl\"")
+                }
+                lease = .seconds(Int64(seconds))
+            }
             try self.init(instance: instance, id: id?.stringValue, details: details, lease: lease)
         } else if json.member("definition") != nil {
             self.init(kind: try Self.definition(json))
