@@ -48,7 +48,7 @@ extension EtcdHTTPHandler: HTTPResponder {
         case .headTooLong: answer = .refusal(431, "431 Request Header Fields Too Large")
         case .bodyTooLong(let bound): answer = Self.refusal(.tooLarge, "body: more than \(bound) bytes")
         case .noMemory:
-            var refusal = Self.refusal(.overloaded, "memory for requests and answers in flight is used up")
+            var refusal = Self.refusal(.overloaded, "too much request and response data in flight")
             refusal.fields.append((.retryAfter, "1"))
             answer = refusal
         // The rest is for listeners with routes and tenants, or ends without a word.

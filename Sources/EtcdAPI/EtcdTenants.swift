@@ -115,7 +115,7 @@ package final class EtcdTenants: Sendable {
         return try state.withLock { state throws(V2Error) in
             guard let handler = open(tenant, &state, now: now) else {
                 state.counts.refused += 1
-                throw V2Error(.overloaded, cause: "tenants: at most \(bound) at once")
+                throw V2Error(.overloaded, cause: "namespaces: at most \(bound) can be active concurrently")
             }
             let use = state.places[tenant]?.use ?? Use(handler)
             state.places[tenant]?.use = use

@@ -83,7 +83,7 @@ extension Keyspace {
         }
         guard case .append = operation else { return try await write() }
         guard await appends.enter() else {
-            throw V2Error(.overloaded, cause: "too many keys are created in order", index: index)
+            throw V2Error(.overloaded, cause: "too many concurrent in-order key creations; retry", index: index)
         }
         defer { appends.leave() }
         return try await write()
@@ -107,7 +107,7 @@ extension Keyspace {
             }
             return try taking { () throws(V2Error) in try step.finish(receipt) }
         }
-        throw V2Error(.overloaded, cause: "the key changes all the time", index: index)
+        throw V2Error(.overloaded, cause: "the key is being modified concurrently; retry", index: index)
     }
 
     /// Looks what an operation means now. For who has the turn.
@@ -209,7 +209,7 @@ extension Keyspace {
                     if !Self.isChangedMeanwhile(error) { throw error }
                 }
             }
-            throw V2Error(.overloaded, cause: "the key changes all the time", index: index)
+            throw V2Error(.overloaded, cause: "the key is being modified concurrently; retry", index: index)
         }
     }
 
@@ -266,7 +266,10 @@ extension Keyspace {
         return KeyspaceStep(intents: [intent], note: note) { [self, note] receipt throws(V2Error) in
             guard let change = receipt.changes.first(where: { $0.key == path && $0.current != nil }),
                 let entry = change.current
-            else { throw V2Error(.internalError, cause: "the put left no key", index: index(of: receipt.revision)) }
+            else {
+                throw V2Error(
+                    .internalError, cause: "the key is missing after the write", index: index(of: receipt.revision))
+            }
             let index = index(of: receipt.revision)
             remember(parent, known, index)
             if let kept = note.keptCreation {

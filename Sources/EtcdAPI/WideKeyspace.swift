@@ -121,11 +121,11 @@ package final class WideKeyspace: Sendable {
     private func take() throws(V2Error) -> Following {
         let now = clock.monotonicMilliseconds()
         return try state.withLock { (state) throws(V2Error) in
-            guard !state.isStopping else { throw V2Error(.internalError, cause: "stopping") }
+            guard !state.isStopping else { throw V2Error(.internalError, cause: "the server is shutting down") }
             Self.giveUpTooMuch(&state, now: now)
             guard now >= state.blockedUntil else {
                 throw V2Error(
-                    .storeFull, cause: "keys beside \(String(decoding: prefix, as: UTF8.self)): too many to be followed"
+                    .storeFull, cause: "too many keys outside \(String(decoding: prefix, as: UTF8.self)) to mirror"
                 )
             }
             state.lastUse = now
@@ -214,10 +214,10 @@ private final class Following: Sendable {
         let deadline = ContinuousClock.now + patience
         while !source.hasContent() {
             guard !source.isOverLimit(), ContinuousClock.now < deadline else {
-                throw V2Error(.internalError, cause: "the keys of the cluster could not be read in time")
+                throw V2Error(.internalError, cause: "timed out reading keys from the etcd cluster")
             }
             guard (try? await Task.sleep(for: .milliseconds(10))) != nil else {
-                throw V2Error(.internalError, cause: "stopping")
+                throw V2Error(.internalError, cause: "the server is shutting down")
             }
         }
         // What ended while nobody followed is not shown again.

@@ -49,7 +49,7 @@ extension RegdnsClient {
             do {
                 return try ClientTLS(parts, protocols: ["http/1.1"])
             } catch {
-                let why = "certificates.\(error.part) \(error.why), expected: \(error.expected)"
+                let why = "certificates.\(error.part) \(error.why); expected \(error.expected)"
                 throw RegdnsError(.badSettings, servers: [], why: why)
             }
         }

@@ -58,7 +58,9 @@ public struct RegdnsClient: Sendable {
                 $0, token: token, namespace: settings.namespace, tls: tls, deadline: settings.deadline,
                 connections: settings.connections)
         }
-        guard let first = links.first else { throw RegdnsError(.badAddress, servers: [], why: "no server is named") }
+        guard let first = links.first else {
+            throw RegdnsError(.badAddress, servers: [], why: "no server address was given")
+        }
         self.init(first, others: Array(links.dropFirst()), settings: settings)
     }
 

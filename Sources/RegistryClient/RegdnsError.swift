@@ -29,7 +29,7 @@ public struct RegdnsError: Error, Hashable, Sendable, CustomStringConvertible {
     public let code: Code
     /// Whom it concerns: the URLs of the servers that were asked.
     public let servers: [String]
-    /// What went wrong, in a form that follows the name of the server: `refuses the connection`.
+    /// What went wrong, in a form that follows the name of the server: `refused the connection`.
     public let why: String
     /// The status of the server's answer (RFC 9110 §15); nil without one.
     public let status: Int?

@@ -40,13 +40,13 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         let what =
             switch kind {
-            case .movedOn: "\(server) is asked instead"
-            case .missedChanges: "\(server) is asked instead, and the whole list comes next"
-            case .waiting: "it is tried again"
-            case .recovered: "\(server) answers again"
-            case .registeredAgain: "the registration was gone, and is made again"
-            case .shortLease: "the lease ends before an answer is here, a longer one is asked for"
-            case .leftBehind: "the registration stays until its lease ends"
+            case .movedOn: "switching to \(server)"
+            case .missedChanges: "switching to \(server) and reloading the instance list"
+            case .waiting: "retrying"
+            case .recovered: "\(server) is reachable again"
+            case .registeredAgain: "the instance is no longer registered; registering it again"
+            case .shortLease: "the lease is shorter than the round trip; requesting a longer one"
+            case .leftBehind: "the instance stays registered until its lease expires"
             default: "\(kind)"
             }
         return [id, failure?.description, what].compactMap { $0 }.joined(separator: ": ")

@@ -17,9 +17,9 @@ struct SignedToken {
         let octets = Array(text.utf8)
         guard octets.count <= TokenKeys.octetsMax else { throw .tooLong(octets.count) }
         let parts = octets.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        guard parts.count == 3 else { throw .malformed("it has \(parts.count) parts, not three") }
-        let head = try TokenObject(base64: parts[0], "head")
-        claims = try TokenObject(base64: parts[1], "body")
+        guard parts.count == 3 else { throw .malformed("expected 3 parts, got \(parts.count)") }
+        let head = try TokenObject(base64: parts[0], "header")
+        claims = try TokenObject(base64: parts[1], "payload")
         algorithm = head["alg"]?.stringValue
         keyID = head["kid"]?.stringValue
         hasExtensions = head["crit"] != nil
@@ -34,10 +34,10 @@ struct TokenObject {
     private let members: [(String, JSONValue)]
 
     init(base64: ArraySlice<UInt8>, _ part: String) throws(TokenFault) {
-        guard let octets = Base64URL.decode(base64) else { throw .malformed("its \(part) is no base64url") }
+        guard let octets = Base64URL.decode(base64) else { throw .malformed("the \(part) is not valid base64url") }
         guard String(validating: octets, as: UTF8.self) != nil, let value = try? JSONValue.parse(octets),
             let object = TokenObject(value)
-        else { throw .malformed("its \(part) is no JSON object") }
+        else { throw .malformed("the \(part) is not a JSON object") }
         self = object
     }
 

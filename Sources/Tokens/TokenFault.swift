@@ -26,17 +26,17 @@ package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .malformed(let what): "it is no JSON web token: \(what)"
-        case .tooLong(let octets): "it has \(octets) octets, more than \(TokenKeys.octetsMax)"
-        case .algorithm(let name): "no key here signs with its algorithm, \(name)"
-        case .unknownKey(let id): "there is no key with its id, \(id)"
-        case .extensions: "its head asks for extensions (crit), and none are known"
-        case .signature: "its signature is not by a key of this server, or it was changed"
-        case .expired(let seconds): "it ended \(Self.text(seconds)) ago"
-        case .notYetValid(let seconds): "it is valid in \(Self.text(seconds)) only"
-        case .claim(let name, let expected): "its claim \(name) is not \(expected)"
+        case .malformed(let what): "not a JWT: \(what)"
+        case .tooLong(let octets): "the token is \(octets) bytes long; the limit is \(TokenKeys.octetsMax)"
+        case .algorithm(let name): "no configured key uses the algorithm \(name)"
+        case .unknownKey(let id): "no configured key has the ID \(id)"
+        case .extensions: "critical header extensions (crit) are not supported"
+        case .signature: "the signature does not match any configured key"
+        case .expired(let seconds): "the token expired \(Self.text(seconds)) ago"
+        case .notYetValid(let seconds): "the token is not valid for another \(Self.text(seconds))"
+        case .claim(let name, let expected): "the \(name) claim is not \(expected)"
         case .unexpectedClaim(let name, let found, let accepted):
-            "its claim \(name) is \(Self.summary(found)); expected "
+            "the \(name) claim is \(Self.summary(found)); expected "
                 + accepted.map { "\"\($0)\"" }.joined(separator: " or ")
         }
     }

@@ -22,7 +22,8 @@ package struct TokenKey: Sendable {
     package init(_ key: PublicKey, id: String? = nil) throws(TokenKeyError) {
         // RFC 7518 §3.3.
         guard key.algorithm != .rsaSHA256 || key.bits >= 2_048 else {
-            throw TokenKeyError(why: "its RSA key has \(key.bits) bits", expected: "an RSA key of 2,048 bits or more")
+            throw TokenKeyError(
+                why: "the RSA key has only \(key.bits) bits", expected: "an RSA key of 2,048 bits or more")
         }
         self.id = id
         material = .ofIssuer(key)

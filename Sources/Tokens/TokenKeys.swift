@@ -35,7 +35,7 @@ package struct TokenKeys: Sendable {
         if let start = try Self.date("nbf", token.claims), now < start { throw .notYetValid(start - now) }
         try requirements.check(token.claims)
         guard let namespace = token.claims["namespace"]?.stringValue, !namespace.isEmpty else {
-            throw .claim("namespace", expected: "a text that is not empty")
+            throw .claim("namespace", expected: "a non-empty string")
         }
         return Claims(namespace: namespace, end: end)
     }
@@ -51,7 +51,7 @@ package struct TokenKeys: Sendable {
             if candidates.isEmpty { throw .unknownKey(TokenFault.quoted(id)) }
         }
         candidates.removeAll { $0.algorithm != token.algorithm }
-        if candidates.isEmpty { throw .algorithm(token.algorithm.map(TokenFault.quoted) ?? "which it does not name") }
+        if candidates.isEmpty { throw .algorithm(token.algorithm.map(TokenFault.quoted) ?? "(alg is missing)") }
         guard let signature = token.signature,
             candidates.contains(where: { $0.isSignature(signature, of: token.message) })
         else { throw .signature }
@@ -76,12 +76,12 @@ extension TokenKeys {
         let first = text.first { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }
         let keys = first == UInt8(ascii: "{") ? try Self.webKeys(text) : try Self.pemKeys(text)
         guard keys.count <= Self.countMax else {
-            throw TokenKeyError(why: "it has \(keys.count) keys", expected: "at most \(Self.countMax)")
+            throw TokenKeyError(why: "contains \(keys.count) keys", expected: "at most \(Self.countMax) keys")
         }
         self.init(keys)
     }
 
-    private static let expected = "a PEM file with BEGIN PUBLIC KEY, or a JWKS file with keys for RS256, ES256 or EdDSA"
+    private static let expected = "a PEM file with BEGIN PUBLIC KEY, or a JWKS file with RSA, EC or Ed25519 keys"
 
     private static func pemKeys(_ text: [UInt8]) throws(TokenKeyError) -> [TokenKey] {
         let mark = Array("-----BEGIN PUBLIC KEY-----".utf8)
@@ -90,26 +90,28 @@ extension TokenKeys {
         while let place = rest.firstRange(of: mark) {
             let next = rest[place.upperBound...].firstRange(of: mark)?.lowerBound ?? rest.endIndex
             guard let key = try? PublicKey(pem: Array(rest[place.lowerBound..<next])) else {
-                throw TokenKeyError(why: "its key \(keys.count + 1) cannot be read", expected: expected)
+                throw TokenKeyError(why: "key \(keys.count + 1) is not a valid public key", expected: expected)
             }
             keys.append(try TokenKey(key))
             rest = rest[next...]
         }
-        if keys.isEmpty { throw TokenKeyError(why: "it has no public key", expected: expected) }
+        if keys.isEmpty { throw TokenKeyError(why: "contains no public key", expected: expected) }
         return keys
     }
 
     private static func webKeys(_ text: [UInt8]) throws(TokenKeyError) -> [TokenKey] {
         guard let document = (try? JSONValue.parse(text)).flatMap(TokenObject.init) else {
-            throw TokenKeyError(why: "it is no JSON object", expected: expected)
+            throw TokenKeyError(why: "is not a valid JSON object", expected: expected)
         }
         let list = document["keys"]?.arrayValue?.map(TokenObject.init) ?? [document]
         var keys: [TokenKey] = []
         for (number, object) in list.enumerated() {
-            guard let object else { throw TokenKeyError(why: "its key \(number + 1) is no object", expected: expected) }
+            guard let object else {
+                throw TokenKeyError(why: "key \(number + 1) is not a JSON object", expected: expected)
+            }
             if let key = try WebKey(object, number: number + 1).key { keys.append(key) }
         }
-        if keys.isEmpty { throw TokenKeyError(why: "it has no key that tokens are checked with", expected: expected) }
+        if keys.isEmpty { throw TokenKeyError(why: "contains no key that can verify tokens", expected: expected) }
         return keys
     }
 }

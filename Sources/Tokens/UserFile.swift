@@ -28,15 +28,17 @@ package struct UserFile: Sendable {
             let words = line.split { [0x20, 0x09, 0x0d].contains($0) }.map { Substring($0) }
             guard let first = words.first, !first.hasPrefix("#") else { continue }
             func fault(_ why: String) -> Fault { Fault(line: number + 1, why: why) }
-            guard words.count >= 3 else { throw fault("it has \(words.count) words; expected NAME HASH NAMESPACE") }
+            guard words.count >= 3 else {
+                throw fault("expected NAME HASH NAMESPACE, got \(words.count) of these 3 fields")
+            }
             guard let password = PasswordHash(words[1]) else {
-                throw fault("its second word is no hash of a password; 'regdns keygen user' makes one")
+                throw fault("the second field is not a valid password hash")
             }
             let texts = words.map { Self.decode($0) }
             guard let name = String(validating: texts[0], as: UTF8.self),
                 let namespace = String(validating: texts[2], as: UTF8.self)
-            else { throw fault("its name or namespace is no UTF-8") }
-            guard users[name] == nil else { throw fault("its user has a line above") }
+            else { throw fault("the name or namespace is not valid UTF-8") }
+            guard users[name] == nil else { throw fault("the user is already defined on an earlier line") }
             users[name] = User(password: password, namespace: namespace, prefixes: Array(texts.dropFirst(3)))
         }
         self.users = users

@@ -21,7 +21,7 @@ struct WebKey {
             switch (members["kty"]?.stringValue, members["crv"]?.stringValue) {
             case ("oct", _) where signs(by: "HS256"):
                 let secret = try octets("k")
-                guard !secret.isEmpty else { throw fault("k") }
+                guard !secret.isEmpty else { throw fault("\"k\" field") }
                 return TokenKey(secret: SecretOctets(secret), id: id)
             case ("RSA", _) where signs(by: "RS256"):
                 return try key(.rsa(modulus: octets("n"), exponent: octets("e")), id)
@@ -41,7 +41,7 @@ struct WebKey {
     private func signs(by algorithm: String) -> Bool { [nil, algorithm].contains(members["alg"]?.stringValue) }
 
     private func key(_ parts: PublicKeyParts, _ id: String?) throws(TokenKeyError) -> TokenKey {
-        guard let key = try? PublicKey(parts) else { throw fault("numbers") }
+        guard let key = try? PublicKey(parts) else { throw fault("value") }
         return try TokenKey(key, id: id)
     }
 
@@ -52,11 +52,11 @@ struct WebKey {
     private func octets(_ name: String, count: Int? = nil) throws(TokenKeyError) -> [UInt8] {
         guard let octets = members[name]?.stringValue.flatMap({ Base64URL.decode($0.utf8) }),
             count == nil || octets.count == count
-        else { throw fault(name) }
+        else { throw fault("\"\(name)\" field") }
         return octets
     }
 
     private func fault(_ name: String) -> TokenKeyError {
-        TokenKeyError(why: "the \(name) of its key \(number) cannot be read", expected: "keys as RFC 7518 writes them")
+        TokenKeyError(why: "key \(number) has an invalid \(name)", expected: "keys in the format of RFC 7518")
     }
 }

@@ -53,7 +53,7 @@ struct NodeFacts: Sendable {
         }
         guard method == "GET" else {
             return json(
-                403, Self.message("regdns: members are those of the gossip cluster; --join adds this node to one"))
+                403, Self.message("regdns: the etcd API cannot change cluster membership; use --join"))
         }
         var member = GoJSON()
         member.raw("{\"id\":\"\(memberID)\",\"name\":")
@@ -153,7 +153,7 @@ struct NodeFacts: Sendable {
 extension EtcdAnswer {
     /// Users and roles are those of the configuration.
     fileprivate static func authRefused(_ keyspace: Keyspace) -> EtcdAnswer {
-        let error = V2Error(.unauthorized, cause: "regdns: users come from its configuration", index: 0)
+        let error = V2Error(.unauthorized, cause: "regdns: users are configured with --users-file", index: 0)
         return EtcdAnswer(
             status: 403, contentType: .json, fields: [(.etcdClusterID, keyspace.clusterText)], body: error.json)
     }

@@ -75,7 +75,7 @@ struct V2Error: Error, Equatable {
         case .tooLarge: "Request too large"
         case .overloaded: "Server is busy"
         case .storeFull: "Registry is full"
-        case .notKept: "Write cannot be kept"
+        case .notKept: "Write cannot be persisted"
         }
     }
 

@@ -18,14 +18,14 @@ extension GRPCStatus {
     static let leaseExists = GRPCStatus(.failedPrecondition, "etcdserver: lease already exists")
     static let leaseTooLong = GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
     static let leaseElsewhere = GRPCStatus(
-        .unavailable, "regdns: the lease is not known here; it may be at another node")
+        .unavailable, "regdns: lease not found on this node; it may belong to another node")
     static let authenticationOff = GRPCStatus(
         .failedPrecondition, "etcdserver: authentication is not enabled")
     static let userNotFound = GRPCStatus(.failedPrecondition, "etcdserver: user name not found")
     static let roleNotFound = GRPCStatus(.failedPrecondition, "etcdserver: role name not found")
     static let ofDefaultTenant = GRPCStatus(
         .failedPrecondition,
-        "regdns: with --store etcd the v3 API is the cluster's, which knows no tenants; use v2 or the admin API")
+        "regdns: with --store etcd, the v3 API serves only the default namespace; use the v2 API or the HTTP API")
     static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.lockRefusal)
     static let comparisonRefused = GRPCStatus(.failedPrecondition, ComparisonRule.refusal)
 
@@ -41,9 +41,9 @@ extension GRPCStatus {
         case .limitExceeded("memory_bytes", _, _), .limitExceeded("entries", _, _): self = .noSpace
         case .limitExceeded("lease_milliseconds", _, _): self = .leaseTooLong
         case .limitExceeded("key_bytes", let value, let bound):
-            self.init(.invalidArgument, "regdns: the key has \(value) bytes; at most \(bound)")
+            self.init(.invalidArgument, "regdns: the key is \(value) bytes long; the limit is \(bound)")
         case .limitExceeded(let limit, let value, let bound):
-            self.init(.resourceExhausted, "regdns: \(limit): \(value) would be more than \(bound)")
+            self.init(.resourceExhausted, "regdns: \(limit): \(value) would exceed the limit of \(bound)")
         case .invalid(let field, let value, let expected):
             self.init(.invalidArgument, "regdns: \(field): \(value): expected \(expected)")
         case .unavailable(let reason, _): self.init(.unavailable, "regdns: \(reason)")

@@ -118,7 +118,7 @@ struct AnswerRoom {
         left -= bytes
         if left < 0 {
             throw GRPCStatus(
-                .resourceExhausted, "regdns: the answer has more than \(Self.bytesMax) bytes: ask for fewer keys")
+                .resourceExhausted, "regdns: the response exceeds \(Self.bytesMax) bytes; request fewer keys")
         }
     }
 }

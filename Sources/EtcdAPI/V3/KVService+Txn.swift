@@ -19,7 +19,7 @@ extension KVService {
             throw GRPCStatus(error)
         }
         guard case .branch(let succeeded, let inner)? = results.first else {
-            throw GRPCStatus(.internalError, "regdns: a transaction without a result")
+            throw GRPCStatus(.internalError, "regdns: the transaction produced no result")
         }
         var progress = TxnProgress(before: receipt.changes.isEmpty ? receipt.revision : receipt.revision &- 1)
         var response = EtcdTxnResponse()

@@ -44,7 +44,7 @@ struct UnreadAnswers {
         // Said once; what comes until the stream is gone is dropped.
         if count == context.configuration.unreadAnswersMax + 1 {
             context.metrics.count { $0.streamsUnread += 1 }
-            stream.finish(GRPCStatus(.resourceExhausted, "regdns: the answers are not read"))
+            stream.finish(GRPCStatus(.resourceExhausted, "regdns: the client is not reading responses"))
         }
         return false
     }

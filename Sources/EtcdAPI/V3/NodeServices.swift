@@ -42,7 +42,7 @@ struct NodeServices: Sendable {
     /// There is none to be told of, nor to be taken back.
     func alarm(_ request: EtcdAlarmRequest) throws(GRPCStatus) -> EtcdAlarmResponse {
         guard request.action != .activate else {
-            throw GRPCStatus(.failedPrecondition, "regdns: alarms are not kept here; they are with --store etcd")
+            throw GRPCStatus(.failedPrecondition, "regdns: alarms need --store etcd")
         }
         var response = EtcdAlarmResponse()
         response.header = context.header()
@@ -90,17 +90,17 @@ struct NodeServices: Sendable {
     // MARK: What is refused
 
     private static let membersFixed = GRPCStatus(
-        .failedPrecondition, "regdns: members are not changed by etcd's calls; see --join")
+        .failedPrecondition, "regdns: the etcd API cannot change cluster membership; use --join")
     private static let noLeader = GRPCStatus(
-        .failedPrecondition, "regdns: a node has no leader but itself; see --store etcd")
+        .failedPrecondition, "regdns: nodes do not elect a leader; this call needs --store etcd")
     private static let noUsers = GRPCStatus(
-        .failedPrecondition, "regdns: there are no users and roles here; with --store etcd there are the cluster's")
+        .failedPrecondition, "regdns: the etcd API cannot manage users or roles; use --users-file or --store etcd")
     private static let noSnapshots = GRPCStatus(
         .unimplemented,
-        "regdns: there are no snapshots; with --data-dir, back up with: sqlite3 DIR/registry.db '.backup FILE'")
+        "regdns: etcd snapshots are not supported; use 'regdns backup FILE'")
     private static let hashesDiffer = GRPCStatus(
         .failedPrecondition,
-        "regdns: nodes that gossip have revisions of their own, hence other hashes; compare them by "
+        "regdns: revisions are local to each node, so hashes are not comparable; compare nodes with "
             + "GET /api/v1/cluster/sync")
 
     /// A service, methods of it, and why they are refused.

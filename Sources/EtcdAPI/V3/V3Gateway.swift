@@ -215,7 +215,7 @@ enum GatewayJSON {
         do {
             return try Content(jsonUTF8Bytes: json, options: options)
         } catch {
-            throw GRPCStatus(.invalidArgument, "regdns: the body is no such message: \(error)")
+            throw GRPCStatus(.invalidArgument, "regdns: invalid request body: \(error)")
         }
     }
 
@@ -225,7 +225,7 @@ enum GatewayJSON {
         do {
             return try message.jsonUTF8Bytes(options: options)
         } catch {
-            throw GRPCStatus(.internalError, "regdns: the answer is no JSON: \(error)")
+            throw GRPCStatus(.internalError, "regdns: cannot encode the response as JSON: \(error)")
         }
     }
 

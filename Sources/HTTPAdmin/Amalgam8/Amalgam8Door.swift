@@ -85,14 +85,16 @@ package struct Amalgam8Door: Sendable {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = invocation.parameters[0]
         if let stated = body.instanceID, stated != id {
-            throw RegistrationBody.failed.with(detail: "instance_id: \"\(stated)\" differs from the path's \"\(id)\"")
+            throw RegistrationBody.failed.with(
+                detail: "instance_id: \"\(stated)\" does not match \"\(id)\" in the path")
         }
         let failure = "Failed to update instance"
         guard let entry = try await find(id, in: invocation.namespace, failing: failure) else {
             throw APIError(.gone, failure, detail: APIError.nobody)
         }
         guard entry.storedValue == nil else {
-            throw APIError(.conflict, failure, detail: "an etcd door wrote this entry; put its key there")
+            throw APIError(
+                .conflict, failure, detail: "this instance was written through the etcd API; update its key there")
         }
         if let origin = entry.catalogOrigin { throw APIError(.conflict, failure, detail: APIError.kept(by: origin)) }
         let lease = leases.milliseconds(for: body.lease)
@@ -245,7 +247,7 @@ package struct Amalgam8Door: Sendable {
         let entries = registry.instances(namespace: invocation.namespace, service: name)
         guard !entries.isEmpty else {
             throw APIError(
-                .notFound, "Failed to enumerate service names", detail: "service \"\(name)\": it has no instance")
+                .notFound, "Failed to enumerate service names", detail: "service \"\(name)\" has no instances")
         }
         return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
             var json = JSONOutput()

@@ -45,7 +45,7 @@ package struct Amalgam8Manners: DoorManners {
         return switch fault {
         case .malformed(let expected): APIError(.badRequest, malformed, detail: "expected \(expected)")
         case .hosts(let count): APIError(.badRequest, malformed, detail: "Host: expected one, got \(count)")
-        case .expectation: APIError(.expectationFailed, malformed, detail: "Expect: only 100-continue can be met")
+        case .expectation: APIError(.expectationFailed, malformed, detail: "Expect: only 100-continue is supported")
         case .unsupportedTransferCoding:
             APIError(.notImplemented, "Unsupported transfer coding", detail: "Transfer-Encoding: expected chunked")
         case .crossOrigin(let origin): APIError.crossOrigin(origin)
@@ -55,27 +55,30 @@ package struct Amalgam8Manners: DoorManners {
         case .headTooLong(let bound):
             APIError(
                 .requestHeaderFieldsTooLarge, "Request header fields exceed \(bound) bytes",
-                detail: "head: longer than this server takes")
+                detail: "headers: the request line and headers are too large")
         case .bodyTooLong(let bound):
             APIError(
-                .contentTooLarge, "Request body exceeds \(bound) bytes", detail: "body: longer than this server takes")
+                .contentTooLarge, "Request body exceeds \(bound) bytes", detail: "body: the request body is too large")
         case .bodyTooSlow:
-            APIError(.requestTimeout, "Request body did not arrive in time", detail: "body: its end did not come")
+            APIError(
+                .requestTimeout, "Request body did not arrive in time",
+                detail: "body: timed out waiting for the rest of the body")
         case .tooManyConnections:
             APIError(
-                .serviceUnavailable, "Too many connections", detail: "as many as may be are open; close some")
+                .serviceUnavailable, "Too many connections",
+                detail: "the connection limit is reached; close idle connections and retry")
         case .noMemory(let octets):
             APIError(
-                .serviceUnavailable, "Too many long answers wait for their readers",
-                detail: "this one has \(octets) bytes; ask for less, or later")
+                .serviceUnavailable, "Too much request and response data in flight",
+                detail: "no memory is free for another \(octets) bytes; request less data or retry later")
         case .noRoute:
-            APIError(.notFound, "Resource not found", detail: "path: nothing is served there in this version")
+            APIError(.notFound, "Resource not found", detail: "path: no such route; /openapi.json lists the HTTP API")
         case .wrongMethod(let allowed): APIError(methods: allowed.map(\.text).joined(separator: ", "))
         case .malformedPath: APIError(.badRequest, "Malformed request path", detail: "path: \(URLText.fault)")
         case .contentType:
             APIError(
                 .unsupportedMediaType, "Bad Content-Type or charset, expected 'application/json'",
-                detail: "Content-Type: expected application/json, with no charset but UTF-8")
+                detail: "Content-Type: expected application/json, with charset UTF-8 or no charset")
         case .noCredentials:
             APIError(
                 .unauthorized, "Missing request Authorization header",
@@ -87,20 +90,21 @@ package struct Amalgam8Manners: DoorManners {
         case .refusedCredentials:
             APIError(
                 .unauthorized, "Authorization failure, invalid token",
-                detail: "Authorization: the token belongs to no namespace of this server")
+                detail: "Authorization: the token is invalid or expired, or this server does not use tokens")
         case .issuerAway:
             APIError(
                 .serviceUnavailable, "Authorization failure, unable to validate token with issuer",
-                detail: "the issuer of tokens does not answer")
+                detail: "the server is too busy to verify credentials; retry later")
         case .operatorsOnly(let hasToken):
             APIError(
-                .forbidden, "This concerns all tenants, and is the operators'",
+                .forbidden, "Operator access required",
                 detail: hasToken
-                    ? "Authorization: expected the token of --operator-token-file"
-                    : "without --operator-token-file it is answered on the server's own machine alone")
+                    ? "Authorization: expected the operator token (--operator-token-file)"
+                    : "the server has no --operator-token-file, so only local clients can use this route")
         case .quotaUsedUp(let seconds):
             APIError(
-                .tooManyRequests, "Too many requests", detail: "the namespace has made as many as it may in a second",
+                .tooManyRequests, "Too many requests",
+                detail: "the namespace has exceeded its rate limit (--namespace-rate)",
                 retryAfterSeconds: seconds)
         }
     }

@@ -144,7 +144,7 @@ package struct EventFeed: Sendable {
         guard let items, items.allSatisfy({ $0.name == "service_name" }) else {
             throw APIError(
                 .badRequest, "Malformed or invalid instance selection criteria",
-                detail: "query: \(items == nil ? URLText.fault : "only service_name is understood here")")
+                detail: "query: \(items == nil ? URLText.fault : "the only supported parameter is service_name")")
         }
         return items.first?.value
     }

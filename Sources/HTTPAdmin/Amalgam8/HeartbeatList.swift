@@ -13,7 +13,7 @@ struct HeartbeatList: Sendable {
     private static let lanes = 32
 
     static let failed = APIError(
-        .badRequest, "Failed to renew instance registrations", detail: "ids: expected a list of ids")
+        .badRequest, "Failed to renew instance registrations", detail: "ids: expected an array of instance IDs")
 
     /// Renews what there is, and tells which ids nobody has. Only a store that takes no renewals fails the request:
     /// then they can all be sent again.

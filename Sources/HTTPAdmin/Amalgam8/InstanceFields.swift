@@ -61,7 +61,7 @@ struct InstanceFields {
     }
 
     private static let undefined = APIError(
-        .badRequest, "Undefined or malformed instance fields in filter", detail: "fields: they cannot be read")
+        .badRequest, "Undefined or malformed instance fields in filter", detail: "fields: the list is malformed")
 }
 
 /// The filters of `GET /api/v1/instances`.
@@ -88,7 +88,7 @@ struct InstanceFilter {
             case "fields": fields = try InstanceFields(parsing: item.value)
             default:
                 throw Self.malformed.with(
-                    detail: "\"\(item.name)\" is not one of id, service_name, status, tags, fields")
+                    detail: "unknown parameter \"\(item.name)\"; expected id, service_name, status, tags or fields")
             }
         }
     }
@@ -111,5 +111,5 @@ struct InstanceFilter {
     }
 
     private static let malformed = APIError(
-        .badRequest, "Malformed or invalid instance selection criteria", detail: "query: it cannot be read")
+        .badRequest, "Malformed or invalid instance selection criteria", detail: "query: the query string is malformed")
 }

@@ -83,9 +83,9 @@ struct InstanceView {
         let answering = hasDomain ? names?.ofEntry(entry) : nil
         var silence = registration.silence
         if silence == nil, !hasDomain {
-            silence = "its namespace has no domain (--namespace-domain)"
+            silence = "the namespace has no DNS domain; assign one with --namespace-domain"
         } else if silence == nil, answering?.isEmpty == true {
-            silence = "the DNS has no name for it: its key or names are too long, or not in a zone that is served"
+            silence = "the instance has no DNS name: its key or names are too long, or outside the served domains"
         }
         if fields.wants(.dns) {
             json.name("dns")

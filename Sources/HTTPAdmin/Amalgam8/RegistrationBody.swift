@@ -49,15 +49,15 @@ struct RegistrationBody: Sendable {
         let rawMetadata = members.raw("metadata")
 
         guard !service.isEmpty else {
-            throw APIError(.badRequest, "Service name is required", detail: "service_name: it is missing or empty")
+            throw APIError(.badRequest, "Service name is required", detail: "service_name: missing or empty")
         }
         guard endpoint != nil else {
-            throw APIError(.badRequest, "Instance endpoint is required", detail: "endpoint: it is missing")
+            throw APIError(.badRequest, "Instance endpoint is required", detail: "endpoint: missing")
         }
         guard rules == .exactImport || !endpointType.isEmpty && !endpointValue.isEmpty else {
             throw APIError(
                 .badRequest, "Endpoint type or value are missing",
-                detail: "endpoint.\(endpointType.isEmpty ? "type" : "value"): it is missing or empty")
+                detail: "endpoint.\(endpointType.isEmpty ? "type" : "value"): missing or empty")
         }
         guard rules == .exactImport || Self.endpointTypes.contains(endpointType) else {
             throw APIError(
@@ -68,7 +68,7 @@ struct RegistrationBody: Sendable {
         guard rules != .registration || Self.statuses.contains(upper) else {
             throw APIError(
                 .badRequest, "Valid statuses are: UP, STARTING, OUT_OF_SERVICE",
-                detail: "status: \"\(status)\" is none of them")
+                detail: "status: \"\(status)\" is not a valid status")
         }
         if rules == .registration {
             try APIError.check("service name", service.utf8.count, bound: 64)
@@ -107,7 +107,7 @@ struct RegistrationBody: Sendable {
     }
 
     static let failed = APIError(
-        .badRequest, "Failed to register instance", detail: "body: it is no registration")
+        .badRequest, "Failed to register instance", detail: "body: not a valid registration")
 
     /// Metadata as it is kept: without blanks between its tokens, and with Go's escapes, so that answers can copy it.
     private static func stored(_ text: [UInt8]) -> [UInt8] {

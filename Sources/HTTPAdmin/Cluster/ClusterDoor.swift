@@ -64,7 +64,7 @@ package struct ClusterDoor: Sendable {
         guard invocation.call.body.count <= settings.bodyBytes else {
             throw APIError(
                 .contentTooLarge, "Malformed request",
-                detail: "body: \(invocation.call.body.count) octets, expected at most \(settings.bodyBytes)")
+                detail: "body: \(invocation.call.body.count) bytes, expected at most \(settings.bodyBytes)")
         }
     }
 
@@ -89,17 +89,17 @@ package struct ClusterDoor: Sendable {
         let addresses = try body.strings("addresses") ?? []
         guard (1...settings.addresses).contains(addresses.count) else {
             throw Self.malformed.with(
-                detail: "addresses: \(addresses.count) of them, expected 1 to \(settings.addresses) of HOST:PORT")
+                detail: "addresses: expected 1 to \(settings.addresses) HOST:PORT values, got \(addresses.count)")
         }
         let end = try await ask { control throws(ClusterError) in try await control.join(addresses) }
         return .json(end.joined.isEmpty ? .badGateway : .ok) { json in
             if end.joined.isEmpty {
-                let still = end.isMember ? "" : "; this node stays out of its cluster"
-                json.member("Error", "Nobody answered at these addresses" + still)
+                let still = end.isMember ? "" : "; this node has not rejoined the cluster"
+                json.member("Error", "No node responded at these addresses" + still)
             }
             json.member("dialled", Int64(end.dialled))
             json.member("joined", end.joined)
-            if end.joined.isEmpty { json.member("detail", "addresses: no member can be reached at any of them") }
+            if end.joined.isEmpty { json.member("detail", "addresses: none of them is reachable") }
         }
     }
 
@@ -178,7 +178,7 @@ package struct ClusterDoor: Sendable {
         let body = try JSONMembers(parsing: call.body, failure: Self.malformed)
         // The text itself is never repeated.
         guard let text = body.secret("key"), let key = Base64Text.decode(text.utf8), [16, 24, 32].contains(key.count)
-        else { throw Self.malformed.with(detail: "key: expected 16, 24 or 32 octets in base64") }
+        else { throw Self.malformed.with(detail: "key: expected 16, 24 or 32 bytes in base64") }
         return key
     }
 
@@ -215,7 +215,7 @@ package struct ClusterDoor: Sendable {
     private func preserve(_ call: HTTPCall) async throws(APIError) -> HTTPAnswer {
         let body = try JSONMembers(parsing: call.body, failure: Self.malformed)
         guard let isOn = try body.bool("on") else {
-            throw Self.malformed.with(detail: "on: expected true or false, got nothing")
+            throw Self.malformed.with(detail: "on: missing; expected true or false")
         }
         try await ask { control throws(ClusterError) in try await control.preserve(isOn) }
         return try await preserves()
@@ -223,7 +223,7 @@ package struct ClusterDoor: Sendable {
 
     // MARK: Errors
 
-    private static let malformed = APIError(.badRequest, "Malformed request", detail: "body: it cannot be read")
+    private static let malformed = APIError(.badRequest, "Malformed request", detail: "body: not a valid request")
     private static let done = HTTPAnswer.json(.ok) { _ in }
 
     private func ask<Value: Sendable>(
@@ -243,14 +243,15 @@ extension APIError {
         switch error {
         case .off:
             self.init(
-                .conflict, "This node has no cluster: start it with --gossip IP:PORT", detail: "gossip is off")
+                .conflict, "This node is not in a cluster: start it with --gossip IP:PORT", detail: "gossip is disabled"
+            )
         case .left:
             self.init(
-                .conflict, "This node has left its cluster: POST /api/v1/cluster/join brings it back",
+                .conflict, "This node has left the cluster: rejoin with POST /api/v1/cluster/join",
                 detail: "the node has left")
-        case .refused(let why): self.init(.conflict, "The cluster refuses", detail: why)
+        case .refused(let why): self.init(.conflict, "The cluster rejected the request", detail: why)
         case .unknownMember(let name):
-            self.init(.notFound, "There is no such member", detail: "node: no member is called \"\(name)\"")
+            self.init(.notFound, "Member not found", detail: "node: no member is named \"\(name)\"")
         case .invalid(let field, let value, let expected):
             let shown = value.map { "\"\($0.prefix(60))\", " } ?? ""
             self.init(.badRequest, "Malformed request", detail: "\(field): \(shown)expected \(expected)")

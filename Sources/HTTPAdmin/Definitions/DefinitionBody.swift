@@ -4,14 +4,14 @@ import RegistryStore
 
 /// What a definition must be: a JSON object whose known members have their types. Whatever else it has is its author's.
 enum DefinitionBody {
-    static let failed = APIError(.badRequest, "Failed to define the service", detail: "body: it is no definition")
+    static let failed = APIError(.badRequest, "Failed to define the service", detail: "body: not a valid definition")
 
     /// As long as names of services that register.
     private static let nameOctetsMax = 64
 
     static func check(service: String) throws(APIError) {
         guard !service.isEmpty, !service.utf8.contains(0) else {
-            throw failed.with(detail: "service name: expected a text without zero octets that is not empty")
+            throw failed.with(detail: "service name: expected a non-empty string without NUL bytes")
         }
         guard service.utf8.count <= nameOctetsMax else {
             throw failed.with(

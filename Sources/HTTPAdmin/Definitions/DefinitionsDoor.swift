@@ -81,7 +81,7 @@ package struct DefinitionsDoor: Sendable {
     }
 
     private static func nothing(of service: String) -> APIError {
-        APIError(.notFound, unknown, detail: "service \"\(service)\": it has no definition")
+        APIError(.notFound, unknown, detail: "service \"\(service)\" has no definition")
     }
 
     // MARK: Reading
@@ -140,7 +140,7 @@ package struct DefinitionsDoor: Sendable {
         guard let items, items.allSatisfy({ $0.name == "after" }) else {
             throw APIError(
                 .badRequest, "Failed to list definitions",
-                detail: "query: \(items == nil ? URLText.fault : "only after is understood here")")
+                detail: "query: \(items == nil ? URLText.fault : "the only supported parameter is after")")
         }
         return items.last?.value
     }

@@ -36,8 +36,8 @@ package struct LookupDoor: Sendable {
             switch item.name {
             case "name" where name == nil: name = item.value
             case "type" where type == nil: type = item.value
-            case "name", "type": throw refusal("\(item.name): it is there twice")
-            default: throw refusal("\"\(item.name)\" is not one of name, type")
+            case "name", "type": throw refusal("\(item.name): specified more than once")
+            default: throw refusal("unknown parameter \"\(item.name)\"; expected name or type")
             }
         }
         guard let name, !name.isEmpty else { throw refusal("name: expected a name like web.skydns.local") }

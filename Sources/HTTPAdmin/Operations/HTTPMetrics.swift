@@ -21,35 +21,35 @@ extension HTTPCounters {
         latency.append(MetricSample(total, suffix: "_count"))
         return [
             MetricFamily(
-                "regdns_http_requests_total", .counter, help: "Answered HTTP requests by operation and status.",
+                "regdns_http_requests_total", .counter, help: "HTTP requests by operation and status code.",
                 samples: requests.map { key, count in
                     MetricSample(count, labels: [("operation", key.operation), ("code", "\(key.status)")])
                 }),
             MetricFamily(
                 "regdns_http_request_seconds", .histogram,
-                help: "Time from the head of an HTTP request to its answer, in seconds.",
+                help: "Time from receiving the request headers to sending the response, in seconds.",
                 samples: latency),
             MetricFamily(
                 "regdns_http_events_total", .counter,
-                help: "What happened on HTTP listeners: connections taken, refused or cut, by event.",
+                help: "HTTP listener events by type, such as accepted, rejected and timed-out connections.",
                 samples: events),
             MetricFamily(
-                "regdns_http_connections", .gauge, help: "HTTP connections that are open now.",
+                "regdns_http_connections", .gauge, help: "Open HTTP connections.",
                 value: counts.openConnections),
             MetricFamily(
-                "regdns_http_handshakes", .gauge, help: "HTTP connections that are agreeing on TLS now.",
+                "regdns_http_handshakes", .gauge, help: "TLS handshakes in progress on the HTTP port.",
                 value: counts.handshakes),
             MetricFamily(
                 "regdns_http_waiting_answer_bytes", .gauge,
-                help: "Memory held by HTTP requests and by answers that their clients have not read yet, in bytes.",
+                help: "Memory held by HTTP request bodies and by responses that are not yet sent, in bytes.",
                 value: counts.heldBytes),
             MetricFamily(
                 "regdns_http_waiting_lists", .gauge,
-                help: "Long lists that wait for their turn, since few are written at a time.",
+                help: "Large list requests that are queued because of the concurrency limit.",
                 value: LongLists.shared.waitingCount),
             MetricFamily(
                 "regdns_http_event_streams", .gauge,
-                help: "Clients that follow changes over HTTP (server-sent events) now.", value: counts.openStreams),
+                help: "Open server-sent event streams.", value: counts.openStreams),
         ]
     }
 }

@@ -21,16 +21,15 @@ package enum RegistryMetrics {
         }
         return MetricFamily(
             "regdns_registry_service_instances", .gauge,
-            help: "Registered instances of each service, whatever their status; of the first \(servicesShown) services "
-                + "by name.",
+            help: "Instances per service, in any status. Limited to the first \(servicesShown) services by name.",
             samples: samples)
     }
 
     private static func skippedValues(_ registry: Registry) -> MetricFamily {
         MetricFamily(
             "regdns_registry_namespace_skipped_values", .gauge,
-            help: "Stored values that the DNS does not answer, since they are no services, by namespace; of the first "
-                + "\(servicesShown) namespaces that have any.",
+            help: "Stored values that do not resolve because they are not valid service records, by namespace. "
+                + "Limited to \(servicesShown) namespaces.",
             samples: registry.skippedCounts(limit: servicesShown).map {
                 MetricSample($0.count, labels: [("namespace", $0.namespace.tenant)])
             })
@@ -54,51 +53,52 @@ package enum RegistryMetrics {
         }
         let families = [
             gauge(
-                "revision", "Number of the last change to the registry, counted by this node alone.",
+                "revision", "Revision of the latest registry change. Revisions are local to each node.",
                 Int(clamping: counts.revision)),
-            gauge("namespaces", "Namespaces (tenants) that have registrations or keys.", counts.namespaces),
-            gauge("entries", "Registrations and keys of all doors and namespaces.", counts.entries),
-            gauge("entry_bytes", "Memory that registrations and keys take, in bytes, estimated.", counts.entryBytes),
-            gauge("instances", "Registered instances of all services, whatever their status.", counts.instances),
-            gauge("services", "Services that have a registered instance, counted per namespace.", counts.services),
-            gauge("leases", "Leases that are running: registrations that end without a heartbeat.", counts.leases),
+            gauge("namespaces", "Namespaces that contain instances or keys.", counts.namespaces),
+            gauge("entries", "Instances and keys across all APIs and namespaces.", counts.entries),
+            gauge("entry_bytes", "Estimated memory used by instances and keys, in bytes.", counts.entryBytes),
+            gauge("instances", "Registered instances, in any status.", counts.instances),
+            gauge("services", "Services with at least one instance, summed over namespaces.", counts.services),
+            gauge("leases", "Active leases.", counts.leases),
             gauge(
-                "tombstones", "Removed keys that are remembered, so that no other node revives them.",
+                "tombstones", "Tombstones: records of deleted keys that stop other nodes from restoring them.",
                 counts.tombstones),
             gauge(
-                "tombstone_bytes", "Memory that the remembered removals take, in bytes, estimated.",
+                "tombstone_bytes", "Estimated memory used by tombstones, in bytes.",
                 counts.tombstoneBytes),
-            gauge("feed_events", "Past changes kept for clients that resume a watch.", counts.feedEvents),
+            gauge("feed_events", "Events in the change history, from which watches can resume.", counts.feedEvents),
             gauge(
-                "feed_bytes", "Memory that the changes kept for watches take, in bytes, estimated.", counts.feedBytes),
-            gauge("waiters", "Watches and requests that wait for a change of the registry now.", counts.waiters),
+                "feed_bytes", "Estimated memory used by the change history, in bytes.", counts.feedBytes),
+            gauge("waiters", "Watches and blocking queries that are waiting for a change.", counts.waiters),
             gauge(
                 "skipped_values",
-                "Stored values that the DNS does not answer, since they are no services (GET /api/v1/skipped).",
+                "Stored values that are not valid service records; GET /api/v1/skipped lists them.",
                 counts.skippedValues),
             counter(
-                "skipped_values", "Values written that the DNS does not answer, since they are no services.",
+                "skipped_values", "Writes of values that are not valid service records.",
                 counts.skippedValuesTotal),
-            counter("puts", "Registrations and keys written, over all doors.", counts.puts),
-            counter("deletes", "Registrations and keys deleted by clients.", counts.deletes),
-            counter("renewals", "Heartbeats: leases renewed.", counts.renewals),
+            counter("puts", "Instances and keys written through any API.", counts.puts),
+            counter("deletes", "Instances and keys deleted by clients.", counts.deletes),
+            counter("renewals", "Lease renewals (heartbeats).", counts.renewals),
             counter(
-                "expirations", "Registrations and keys that ended because their lease ran out.", counts.expirations),
-            counter("refusals", "Writes to the registry that were refused.", counts.refusals),
+                "expirations", "Instances and keys removed because their lease expired.", counts.expirations),
+            counter("refusals", "Rejected registry writes.", counts.refusals),
             counter(
-                "tombstones_evicted", "Removals forgotten before their time, since they took too much memory.",
+                "tombstones_evicted", "Tombstones dropped early because of the memory limit.",
                 counts.tombstonesEvicted),
             gauge(
-                "unseen_tombstones", "Tombstones for deletes of ranges and of keys that this node did not have.",
+                "unseen_tombstones", "Tombstones for deleted ranges and for deleted keys that this node never had.",
                 counts.unseenTombstones),
             counter(
-                "unseen_tombstones_evicted", "Such tombstones dropped early because of the per-namespace limit.",
+                "unseen_tombstones_evicted",
+                "Range and unseen-key tombstones dropped early because of the per-namespace limit.",
                 counts.unseenTombstonesEvicted),
             gauge(
                 "repeated_writes", "Entries whose periodic re-registrations are recorded locally instead of gossiped.",
                 counts.repeatedWrites),
             counter(
-                "feed_events_dropped", "Past changes no longer kept for watches, since newer ones took their place.",
+                "feed_events_dropped", "Events dropped from the change history to make room for newer ones.",
                 counts.feedEventsDropped),
         ]
         return families + lockSteps(counts.lockSteps)
@@ -115,11 +115,11 @@ package enum RegistryMetrics {
         return [
             MetricFamily(
                 "regdns_registry_lock_steps", .histogram,
-                help: "Entries, leases and changes gone through under one hold of the store's lock.",
+                help: "Entries, leases and changes processed per acquisition of the store lock.",
                 samples: samples),
             MetricFamily(
                 "regdns_registry_lock_steps_max", .gauge,
-                help: "The most of them under one hold since the start; above 10000 only where many keys are deleted.",
+                help: "Most items processed in one acquisition of the store lock. Only bulk deletes exceed 10000.",
                 value: steps.greatest),
         ]
     }

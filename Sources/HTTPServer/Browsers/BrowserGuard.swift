@@ -79,7 +79,7 @@ extension APIError {
     package static func crossOrigin(_ origin: String?) -> APIError {
         let problem =
             origin.map { "Origin: \"\(HeaderText.fieldValue($0, limit: 200))\" is not allowed" }
-            ?? "Sec-Fetch-Site: a page of another origin sent this request"
+            ?? "Sec-Fetch-Site: a page from another origin sent this request"
         return APIError(.forbidden, "Cross-origin request rejected", detail: "\(problem); allow the origin with --cors")
     }
 

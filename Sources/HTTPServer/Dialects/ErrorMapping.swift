@@ -2,11 +2,11 @@ package import RegistryStore
 
 extension APIError {
     /// Why what somebody wants to change is gone.
-    package static let nobody = "id: no instance has it; its lease is over, it was deregistered, or it never was"
+    package static let nobody = "id: no such instance; it has expired, was deregistered, or never existed"
 
     /// Why nobody can change or take away here what a catalog has.
     package static func kept(by origin: CatalogOrigin) -> String {
-        "the catalog \(origin.source) has this instance, and it is as it is there: change it there"
+        "this instance is managed by the source \(origin.source); change it there"
     }
 
     /// The one place where the store's refusals become Amalgam8's statuses.
@@ -17,16 +17,16 @@ extension APIError {
         case .notFound:
             self.init(.gone, message, detail: Self.nobody)
         case .unknownLease(let lease):
-            self.init(.gone, message, detail: "there is no lease \(lease.rawValue)")
+            self.init(.gone, message, detail: "lease \(lease.rawValue) does not exist")
         case .leaseExists(let lease):
-            self.init(.conflict, message, detail: "lease \(lease.rawValue) exists")
+            self.init(.conflict, message, detail: "lease \(lease.rawValue) already exists")
         case .preconditionFailed(_, .exists, _):
             self.init(.gone, message, detail: Self.nobody)
         case .preconditionFailed:
-            self.init(.conflict, message, detail: "the entry was changed at the same time; read it and try again")
+            self.init(.conflict, message, detail: "the entry was modified concurrently; read it again and retry")
         case .limitExceeded(let limit, let value, let bound):
             // What the client sent is too long; or there is no room, for its namespace (403) or for anyone (503).
-            let detail = "\(limit): \(value) is above \(bound)"
+            let detail = "\(limit): \(value) exceeds the limit of \(bound)"
             switch limit {
             case "key_bytes", "value_bytes", "registration_bytes", "tags", "namespace_bytes", "lease_milliseconds":
                 self.init(.badRequest, message, detail: detail)
@@ -36,9 +36,10 @@ extension APIError {
         case .invalid(let field, let value, let expected):
             self.init(.badRequest, message, detail: "\(field): \"\(value)\", expected \(expected)")
         case .compacted(let oldest):
-            self.init(.gone, message, detail: "revisions before \(oldest) are not kept")
+            self.init(.gone, message, detail: "revisions before \(oldest) have been compacted")
         case .futureRevision(let current):
-            self.init(.badRequest, message, detail: "the current revision is \(current)")
+            self.init(
+                .badRequest, message, detail: "that revision is in the future; the current revision is \(current)")
         case .unavailable(let reason, let seconds):
             self.init(.serviceUnavailable, message, detail: reason, retryAfterSeconds: seconds)
         }

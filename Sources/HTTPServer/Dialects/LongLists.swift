@@ -27,8 +27,8 @@ package final class LongLists: Sendable {
         guard count >= Self.items else { return try await write() }
         guard let list = try await turns.takeIfWanted(write) else {
             throw APIError(
-                .serviceUnavailable, "The list was not written",
-                detail: "other long lists came first, and the client has closed its side meanwhile")
+                .serviceUnavailable, "List request cancelled",
+                detail: "the client closed the connection while the request was queued behind other large lists")
         }
         return list
     }

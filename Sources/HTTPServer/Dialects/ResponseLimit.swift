@@ -9,6 +9,6 @@ package enum ResponseLimit {
         guard size > bytes else { return }
         throw APIError(
             .badRequest, "The response is too large",
-            detail: "it exceeds \(bytes) bytes; ask for less, such as one service or a longer key prefix")
+            detail: "the limit is \(bytes) bytes; request less, such as one service or a longer key prefix")
     }
 }

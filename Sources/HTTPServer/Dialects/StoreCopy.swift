@@ -6,7 +6,8 @@ extension RegistryWriter {
     /// Throws while the store was not read yet. An empty list would have clients drop all that they know.
     package func checkContent(failing message: String) throws(APIError) {
         if hasContent { return }
-        throw APIError(.unavailable(reason: "the store has not been read yet", retryAfterSeconds: 1), failing: message)
+        throw APIError(
+            .unavailable(reason: "the external store has not been loaded yet", retryAfterSeconds: 1), failing: message)
     }
 
     /// Brings instances into the registry that another node may have registered a moment ago.

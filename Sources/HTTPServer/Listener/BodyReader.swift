@@ -53,7 +53,7 @@ struct BodyReader {
                 part = size > 0 ? .data(size) : .trailer
             case .chunkEnd:
                 guard let line = try line(&input, max: 2) else { return nil }
-                guard line.readableBytes == 0 else { throw .malformed(expected: "a line end behind a chunk") }
+                guard line.readableBytes == 0 else { throw .malformed(expected: "CRLF after the chunk data") }
                 part = .size
             case .trailer:
                 guard let line = try line(&input, max: Self.trailerMax - trailerOctets) else { return nil }
@@ -84,7 +84,7 @@ struct BodyReader {
         }
         guard length < octets.count else { return nil }
         guard length > 0, octets[length - 1] == 0x0d else {
-            throw .malformed(expected: "lines that end with CR and LF")
+            throw .malformed(expected: "lines that end with CRLF")
         }
         return length - 1
     }

@@ -11,7 +11,7 @@ struct HTTP2HeadReader {
     func read(_ request: HTTP2Head) throws(RequestError) -> RequestHead {
         var head = RequestHead()
         guard let method = HeadReader.method(request.method.utf8Span.span) else {
-            throw .malformed(expected: "a method of HTTP in :method")
+            throw .malformed(expected: "a valid HTTP method in :method")
         }
         head.method = method
         if method.text == "CONNECT" {
@@ -23,7 +23,7 @@ struct HTTP2HeadReader {
             head.target = request.path
         }
         guard Self.isTarget(head) else {
-            throw .malformed(expected: "a :path of printable ASCII that begins with /, all else percent-encoded")
+            throw .malformed(expected: "a :path that begins with / and contains only printable ASCII")
         }
         if !request.isWhole { head.bodyLength = .chunked }
         var fields: HTTPFields = [:]
@@ -51,7 +51,7 @@ struct HTTP2HeadReader {
             octets += count
             guard count <= limits.headerFieldBytes, octets <= limits.headerBytes else { throw .tooLong }
             guard Self.isValue(value.utf8Span.span) else {
-                throw .malformed(expected: "values without control characters, and without blanks at their ends")
+                throw .malformed(expected: "header values without control characters or surrounding whitespace")
             }
             switch name {
             case "host":
@@ -72,7 +72,7 @@ struct HTTP2HeadReader {
                 }
             case "content-length":
                 guard !hasLength, let length = HeadReader.number(value.utf8Span.span) else {
-                    throw .malformed(expected: "one Content-Length, a number")
+                    throw .malformed(expected: "a single numeric Content-Length")
                 }
                 hasLength = true
                 if !request.isWhole { head.bodyLength = length > 0 ? .known(length) : .none }

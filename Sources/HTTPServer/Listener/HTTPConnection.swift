@@ -191,7 +191,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// The client has sent all that it will send.
     private func endOfInput(_ context: ChannelHandlerContext) {
         if state == .receiving || requests.hasBegun {
-            refuse(.malformed(expected: "the whole of a request"), context: context)
+            refuse(.malformed(expected: "a complete request"), context: context)
         } else if ahead.bytes == 0 {
             closeWhenTaken(context)
         }

@@ -107,12 +107,12 @@ struct HeadReader {
             if isEmpty {
                 if hasRequestLine, position - start >= 2, octets[position - 2] == 0x0d { return true }
                 // Some clients send an empty line behind a body.
-                guard !hasRequestLine else { throw .malformed(expected: "lines that end with CR and LF") }
+                guard !hasRequestLine else { throw .malformed(expected: "lines that end with CRLF") }
                 start = position
                 continue
             }
             guard octets[line.upperBound] == 0x0d else {
-                throw .malformed(expected: "lines that end with CR and LF")
+                throw .malformed(expected: "lines that end with CRLF")
             }
             guard line.count <= limits.headerFieldBytes, position - start <= limits.headerBytes else { throw .tooLong }
             if hasRequestLine {
@@ -144,7 +144,7 @@ struct HeadReader {
         end = min(target, line.upperBound)
         while end < line.upperBound, octets[end] != 0x20 {
             guard octets[end] > 0x20, octets[end] < 0x7f else {
-                throw .malformed(expected: "a target of printable ASCII, all else percent-encoded")
+                throw .malformed(expected: "a request target of printable ASCII; percent-encode other bytes")
             }
             end &+= 1
         }
@@ -176,7 +176,7 @@ struct HeadReader {
             head.target = scheme + Self.text(url.extracting(start..<url.count))
             return
         }
-        throw .malformed(expected: "a target that begins with /, or a URL")
+        throw .malformed(expected: "a request target that is an absolute path or a URL")
     }
 
     private static func isSame(_ octets: Span<UInt8>, _ start: Int, _ text: [UInt8]) -> Bool {
@@ -226,14 +226,14 @@ struct HeadReader {
         var end = line.lowerBound
         while end < line.upperBound, Octets.isToken(octets[end]) { end &+= 1 }
         guard end > line.lowerBound, end < line.upperBound, octets[end] == UInt8(ascii: ":") else {
-            throw .malformed(expected: "fields as NAME: VALUE")
+            throw .malformed(expected: "headers in the form NAME: VALUE")
         }
         let name = line.lowerBound..<end
         var value = (end + 1)..<line.upperBound
         while let first = value.first, Octets.isBlank(octets[first]) { value.removeFirst() }
         while let last = value.last, Octets.isBlank(octets[last]) { value.removeLast() }
         for place in value where Octets.isControl(octets[place]) {
-            throw .malformed(expected: "values without control characters")
+            throw .malformed(expected: "header values without control characters")
         }
         return HTTPFields.Place(name: name, value: value)
     }
@@ -257,7 +257,7 @@ struct HeadReader {
             }
         case 14 where Self.isNamed(name, "content-length"):
             guard !hasLength, head.bodyLength != .chunked, let length = Self.number(value) else {
-                throw .malformed(expected: "one Content-Length, a number")
+                throw .malformed(expected: "a single numeric Content-Length")
             }
             hasLength = true
             if length > 0 { head.bodyLength = .known(length) }

@@ -23,5 +23,5 @@ extension HTTPAnswer {
     /// To who speaks HTTP without TLS where TLS is spoken.
     static let needsTLS = HTTPAnswer(
         status: .badRequest, headers: [.contentType: "text/plain; charset=utf-8"],
-        body: .bytes(Array("This port speaks HTTPS: its addresses begin with https://\n".utf8)))
+        body: .bytes(Array("This port requires HTTPS: use an https:// URL\n".utf8)))
 }

@@ -22,7 +22,7 @@ package final class WarningLimiter: Sendable {
     /// Logs at warning level unless the same kind was logged within the interval. `kind` must be one of a fixed few.
     package func warn(_ logger: Logger, _ kind: StaticString, _ message: @autoclosure () -> String) {
         guard let held = admit("\(kind)") else { return }
-        let more = held > 0 ? " (\(held) more since the last line)" : ""
+        let more = held > 0 ? " (\(held) similar suppressed)" : ""
         logger.warning("\(message())\(more)")
     }
 

@@ -20,7 +20,7 @@ package struct APIError: Error, Sendable {
 
     /// For a method that the path does not take.
     package init(methods allowed: String) {
-        self.init(.methodNotAllowed, "Method not allowed", detail: "the path takes \(allowed)")
+        self.init(.methodNotAllowed, "Method not allowed", detail: "allowed methods: \(allowed)")
         self.allowed = allowed
     }
 

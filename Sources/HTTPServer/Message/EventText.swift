@@ -26,7 +26,7 @@ package final class StreamPlace: Sendable {
     package init(_ counters: HTTPCounters, bound: Int) throws(APIError) {
         guard counters.openStream(bound: bound) else {
             throw APIError(
-                .serviceUnavailable, "Too many event streams", detail: "\(bound) are open, which is the bound")
+                .serviceUnavailable, "Too many event streams", detail: "the limit of \(bound) open streams is reached")
         }
         self.counters = counters
     }

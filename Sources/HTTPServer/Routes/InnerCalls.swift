@@ -17,7 +17,7 @@ package struct InnerCalls: Sendable {
     ) async throws(APIError) -> HTTPAnswer {
         let call = HTTPCall(method: method, target: target, headers: headers, body: body, origin: origin)
         guard case .found(let operation, let parameters) = routes.match(method, path: call.path) else {
-            throw APIError(.notFound, "Resource not found", detail: "\(method) \(call.path): nothing is served there")
+            throw APIError(.notFound, "Resource not found", detail: "\(method) \(call.path): no such route")
         }
         let invocation = Invocation(call: call, namespace: namespace, parameters: parameters)
         switch operation.answer(invocation) {

@@ -213,10 +213,12 @@ package final class Router: HTTPResponder {
 
     package func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
         switch fault {
-        case .tooManyConnections: warnings.warn(logger, "connections", "HTTP connection refused: too many are open")
-        case .bodyTooLong(let bound): warnings.warn(logger, "body", "HTTP body above \(bound) octets refused")
+        case .tooManyConnections:
+            warnings.warn(logger, "connections", "HTTP connection rejected: connection limit reached")
+        case .bodyTooLong(let bound):
+            warnings.warn(logger, "body", "HTTP request rejected: body exceeds \(bound) bytes")
         case .noMemory(let octets):
-            warnings.warn(logger, "answers", "HTTP body or answer of \(octets) octets withheld: too many wait")
+            warnings.warn(logger, "answers", "HTTP request rejected: no memory for a body of \(octets) bytes")
         case .foreignHost:
             // The redirect to HTTPS reveals nothing, and the client may send its token only once it is encrypted.
             if let call, case .found(let operation, _) = routes.match(call),

@@ -66,7 +66,7 @@ package final class EventReader {
         } catch {
             throw link.failure(error)
         }
-        guard let piece else { throw link.failure(.unreachable, "has ended its events") }
+        guard let piece else { throw link.failure(.unreachable, "closed the event stream") }
         events = parser.feed(piece.readableBytesView)[...]
         lastID = parser.lastID ?? lastID
     }
@@ -81,7 +81,7 @@ package final class EventReader {
             let status = Int(head.status.code)
             // Streams are bounded, and a server may have lost its store.
             let code: RegdnsError.Code = status == 401 ? .unauthorized : status >= 500 ? .unreachable : .refused
-            throw link.failure(code, "refuses its events (status \(status))", status: status)
+            throw link.failure(code, "rejected the event stream request (status \(status))", status: status)
         }
         self.body = body
         parser = EventStreamParser()

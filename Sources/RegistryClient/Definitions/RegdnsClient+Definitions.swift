@@ -23,7 +23,7 @@ extension RegdnsClient {
         do {
             return ServiceDefinition(try JSONValue.parse(text))
         } catch {
-            throw RegdnsError(.refused, servers: [server], why: "its definition of \(service) is no JSON")
+            throw RegdnsError(.refused, servers: [server], why: "the definition of \(service) is not valid JSON")
         }
     }
 
@@ -51,7 +51,7 @@ extension RegdnsClient {
             let (reply, link) = try await servers.send(.GET, "/api/v1/definitions" + query)
             let list = try link.document(reply)
             guard case .object(let part)? = list.member("definitions") else {
-                throw link.unexpected(reply, "has no definitions")
+                throw link.unexpected(reply, "has no \"definitions\" field")
             }
             definitions += part.map { ($0.0, ServiceDefinition($0.1)) }
             guard let next = list.member("next")?.stringValue, next != after else { return definitions }

@@ -58,7 +58,7 @@ extension RegdnsClient {
         // An earlier version refuses a field that it does not know, and may still run on some nodes.
         if reply.status == 400 { (reply, link) = try await send(path) }
         guard let list = try link.document(reply).member("instances")?.arrayValue else {
-            throw link.unexpected(reply, "has no instances")
+            throw link.unexpected(reply, "has no \"instances\" field")
         }
         return list.compactMap(ServiceInstance.init)
     }
@@ -85,7 +85,7 @@ extension RegdnsClient {
 
     private static func grant(_ reply: HTTPReply, _ link: ServerLink) throws(RegdnsError) -> Grant {
         let json = try link.document(reply)
-        guard let id = json.member("id")?.stringValue else { throw link.unexpected(reply, "has no id") }
+        guard let id = json.member("id")?.stringValue else { throw link.unexpected(reply, "has no \"id\" field") }
         return Grant(
             id: id, lease: json.member("ttl")?.int64Value.map { .seconds($0) },
             names: json.member("dns_names")?.arrayValue?.compactMap(\.stringValue) ?? [],
@@ -123,7 +123,7 @@ extension RegdnsClient {
             } else if let list = try link.document(reply).member("gone")?.arrayValue {
                 gone += list.compactMap(\.stringValue)
             } else {
-                throw link.unexpected(reply, "does not say what is gone")
+                throw link.unexpected(reply, "has no \"gone\" field")
             }
         }
         return gone
@@ -171,7 +171,9 @@ extension RegdnsClient {
     /// - Throws: `gone` when there is none.
     public func setStatus(_ status: InstanceStatus, of id: String) async throws(RegdnsError) {
         let (reply, link) = try await servers.send(.GET, path(id))
-        guard let found = ServiceInstance(try link.document(reply)) else { throw link.unexpected(reply, "has no id") }
+        guard let found = ServiceInstance(try link.document(reply)) else {
+            throw link.unexpected(reply, "has no \"id\" field")
+        }
         var instance = NewInstance(found)
         instance.status = status
         try await replace(id, with: instance)

@@ -78,7 +78,7 @@ extension RegdnsClient {
     }
 
     private static let unwanted = RegdnsError(
-        .cancelled, servers: [], why: "nobody waits for the registration any more")
+        .cancelled, servers: [], why: "the wait for the registration was cancelled")
 
     private func attempt(_ instance: NewInstance) async -> Result<KeptRegistration, RegdnsError> {
         do throws(RegdnsError) {

@@ -15,10 +15,10 @@ package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
         let full = text.contains("://") ? text : "http://" + text
         let scheme = full.prefix { $0 != ":" }.lowercased()
         guard ["http", "https"].contains(scheme) else {
-            throw RegdnsError(.badAddress, servers: [text], why: "has no scheme that regdns speaks")
+            throw RegdnsError(.badAddress, servers: [text], why: "has an unsupported scheme (expected http or https)")
         }
         guard let url = HTTPURL(scheme + full.dropFirst(scheme.count)), url.query == nil else {
-            throw RegdnsError(.badAddress, servers: [text], why: "is not the URL of a server")
+            throw RegdnsError(.badAddress, servers: [text], why: "is not a valid server URL")
         }
         origin = url.origin
         var path = url.path

@@ -112,7 +112,7 @@ package struct ServerLink: Sendable {
     package func failure(_ failure: HTTPFailure) -> RegdnsError {
         switch failure.kind {
         case .cancelled: self.failure(.cancelled, failure.why)
-        case .time(let limit): self.failure(.unreachable, "did not answer within \(DurationText.format(limit))")
+        case .time(let limit): self.failure(.unreachable, "did not respond within \(DurationText.format(limit))")
         default: self.failure(.unreachable, failure.why, tlsCause: failure.tlsCause)
         }
     }
@@ -175,12 +175,12 @@ package struct ServerLink: Sendable {
         do {
             return try JSONValue.parse(reply.body)
         } catch {
-            throw unexpected(reply, "is no JSON")
+            throw unexpected(reply, "is not valid JSON")
         }
     }
 
-    /// - Parameter why: follows the words "its answer".
+    /// - Parameter why: follows the words "the response".
     package func unexpected(_ reply: HTTPReply, _ why: String) -> RegdnsError {
-        failure(.refused, "its answer (status \(reply.status)) \(why)", status: reply.status)
+        failure(.refused, "the response (status \(reply.status)) \(why)", status: reply.status)
     }
 }

@@ -65,7 +65,7 @@ package struct ServerLinks: Sendable {
                     return (reply, link)
                 }
                 refusal = refusal ?? (reply, index)
-                failures.append(link.failure(.unreachable, "is not able to answer (status 503)", status: 503))
+                failures.append(link.failure(.unreachable, "is unavailable (status 503)", status: 503))
             } catch {
                 if error.code == .cancelled { throw error }
                 failures.append(error)

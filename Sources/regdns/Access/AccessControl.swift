@@ -119,13 +119,13 @@ final class AccessControl: ServerPart {
             users?.use(nil)
             found.append(error)
         }
-        for error in found { logger.error("\(error.line); what was read before stays in use") }
+        for error in found { logger.error("\(error.line); still using the previous version") }
         problems.withLock { $0 = found }
     }
 
     var degradations: [OperationsDoor.Degradation] {
         problems.withLock { $0 }.map {
-            OperationsDoor.Degradation(what: "access", why: "\($0.line); what was read before stays in use")
+            OperationsDoor.Degradation(what: "access", why: "\($0.line); still using the previous version")
         }
     }
 

@@ -6,20 +6,20 @@ enum AccessMetrics {
     static func tokens(_ memory: TokenCounts, refused: Int) -> [MetricFamily] {
         [
             MetricFamily(
-                "regdns_tokens_known", .gauge, help: "Good tokens that are remembered and need no other check.",
+                "regdns_tokens_known", .gauge, help: "Verified JWTs in the token cache.",
                 value: memory.kept),
             MetricFamily(
-                "regdns_tokens_forgotten_total", .counter, help: "Good tokens that were forgotten for want of room.",
+                "regdns_tokens_forgotten_total", .counter, help: "JWTs evicted because the token cache was full.",
                 value: memory.dropped),
             MetricFamily(
                 "regdns_tokens_total", .counter,
-                help: "Requests with signed tokens: known ones, and ones that had to be checked.",
+                help: "Requests with a JWT, by cache hit (known) or miss (checked).",
                 samples: [
                     MetricSample(memory.hits, labels: [("token", "known")]),
                     MetricSample(memory.misses, labels: [("token", "checked")]),
                 ]),
             MetricFamily(
-                "regdns_tokens_refused_total", .counter, help: "Requests whose signed token was refused.",
+                "regdns_tokens_refused_total", .counter, help: "Requests with a rejected JWT.",
                 value: refused),
         ]
     }
@@ -27,10 +27,10 @@ enum AccessMetrics {
     static func users(_ counts: (waiting: Int, refused: Int)) -> [MetricFamily] {
         [
             MetricFamily(
-                "regdns_passwords_waiting", .gauge, help: "Passwords of users that are being checked now.",
+                "regdns_passwords_waiting", .gauge, help: "Password checks that are running or queued.",
                 value: counts.waiting),
             MetricFamily(
-                "regdns_passwords_refused_total", .counter, help: "Passwords that were refused.",
+                "regdns_passwords_refused_total", .counter, help: "Rejected passwords.",
                 value: counts.refused),
         ]
     }
@@ -38,14 +38,15 @@ enum AccessMetrics {
     static func quota(_ counts: RequestQuota.Counts) -> [MetricFamily] {
         [
             MetricFamily(
-                "regdns_namespace_rate_tenants", .gauge, help: "Namespaces whose requests are counted now.",
+                "regdns_namespace_rate_tenants", .gauge, help: "Namespaces that the rate limiter is tracking.",
                 value: counts.tenants),
             MetricFamily(
                 "regdns_namespace_rate_refused_total", .counter,
-                help: "Requests refused, since their namespace had made as many as it may.", value: counts.refused),
+                help: "Requests rejected by --namespace-rate.", value: counts.refused),
             MetricFamily(
                 "regdns_namespace_rate_shared_total", .counter,
-                help: "Requests of namespaces that were too many to be counted apart.", value: counts.shared),
+                help: "Requests counted against a shared quota because too many namespaces were active.",
+                value: counts.shared),
         ]
     }
 }

@@ -71,11 +71,11 @@ final class TokenAuthenticator: Authenticator {
             return .namespace(namespace)
         } catch {
             if error.isOfAnotherKind {
-                logger.debug("a token is of another kind", metadata: ["reason": "\(error)"])
+                logger.debug("token is not a JWT", metadata: ["reason": "\(error)"])
                 return .notRecognised
             }
             state.withLock { $0.refused += 1 }
-            warnings.warn(logger, "token", "a token is refused: \(error)")
+            warnings.warn(logger, "token", "rejected token: \(error)")
             return .refused
         }
     }
