@@ -14,6 +14,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 from harness import load  # noqa: E402
+from harness.alternatives import alternatives  # noqa: E402
 from harness.churn import churn  # noqa: E402
 from harness.context import Context  # noqa: E402
 from harness.etcd import etcd  # noqa: E402
@@ -37,8 +38,8 @@ from harness.zones import zones  # noqa: E402
 
 ROOT = Path(__file__).resolve().parent.parent
 SECTIONS = {section.__name__: section for section in (
-    names, service, missing, tcp, forward, churn, heartbeats, etcd, writes, memory, restart, fresh, zones, growth,
-    gossip, xdp)}
+    alternatives, names, service, missing, tcp, forward, churn, heartbeats, etcd, writes, memory, restart, fresh, zones,
+    growth, gossip, xdp)}
 # Without them a run ends within half an hour, and needs no root.
 ON_DEMAND = {"growth", "gossip", "xdp"}
 
@@ -92,6 +93,8 @@ def machine(options: argparse.Namespace, cpus) -> dict:
         "source tree": first_line("git", "-C", str(ROOT), "describe", "--always", "--dirty"),
         "knot": first_line("knotd", "-V"),
         "nsd": first_line("nsd", "-v"),
+        "consul": first_line("consul", "version") if shutil.which("consul") else "not on PATH",
+        "coredns": first_line("coredns", "-version") if shutil.which("coredns") else "not on PATH",
         "etcd": first_line("etcd", "--version"),
         "nginx": first_line("nginx", "-v"),
         "unbound": first_line("unbound", "-V"),
