@@ -50,8 +50,8 @@ extension UserError {
         let remedy =
             if says("permission", "permitted") {
                 "ports below 1024 need the CAP_NET_BIND_SERVICE capability: run 'setcap cap_net_bind_service=+ep "
-                    + "\(ProcessFacts.binary)', set AmbientCapabilities= in the systemd unit, or choose another port with "
-                    + flag
+                    + "\(ProcessFacts.binary)', set AmbientCapabilities= in the systemd unit, or choose another "
+                    + "port with \(flag)"
             } else if says("cannot assign", "no such address", "no interface") {
                 "choose an address of this machine with \(flag)"
             } else if says("invalid argument"), address.hasPrefix("[fe80:"), !address.contains("%") {

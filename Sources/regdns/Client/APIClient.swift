@@ -73,7 +73,7 @@ struct APIClient: Sendable {
     func register(_ body: JSONValue) async throws(UserError) -> (id: String, leaseSeconds: Int64?) {
         let reply = try await http.send(.POST, "/api/v1/instances", json: body.serialized())
         let json = try document(reply)
-        guard let id = json.member("id")?.stringValue else { throw unexpected(reply, "has no id") }
+        guard let id = json.member("id")?.stringValue else { throw unexpected(reply, "has no 'id' field") }
         return (id, json.member("ttl")?.int64Value)
     }
 
@@ -89,7 +89,7 @@ struct APIClient: Sendable {
     func members() async throws(UserError) -> [JSONValue] {
         let reply = try await http.send(.GET, "/api/v1/cluster/members")
         guard let members = try document(reply).member("members")?.arrayValue else {
-            throw unexpected(reply, "has no members")
+            throw unexpected(reply, "has no 'members' field")
         }
         return members
     }

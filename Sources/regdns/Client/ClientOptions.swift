@@ -58,9 +58,7 @@ struct ClientOptions: ParsableArguments {
         for text in named.split(separator: ",", omittingEmptySubsequences: false) {
             urls.append(try ServerURL(PlainText.trimmed(text) { $0.isWhitespace && !$0.isNewline }))
         }
-        if let namespace,
-            namespace.isEmpty || PlainText.trimmed(PlainText.oneLine(namespace), \.isWhitespace) != namespace
-        {
+        if let namespace, !ServerLink.isNamespace(namespace) {
             throw UserError(
                 what: "--namespace", why: "\(PlainText.quoted(namespace)) is not a valid namespace name",
                 remedy: "use a non-empty name without control characters or surrounding spaces")
@@ -68,6 +66,11 @@ struct ClientOptions: ParsableArguments {
         let token = try bearerToken()
         // With --auth trusted the namespace is the token, as in Amalgam8; the namespace default needs none.
         let bearer = token ?? (namespace == "default" ? nil : namespace)
+        if token == nil, let bearer, !ServerLink.isToken(bearer) {
+            throw UserError(
+                what: "--namespace", why: "a name that is not ASCII cannot be sent as a token",
+                remedy: "add the operator token with --token-file")
+        }
         let api = try APIClient(
             servers: urls, token: bearer, certificates: try .ofClient(authorities: cacert, certificate: cert, key: key))
         return token == nil ? api : api.selecting(namespace: namespace)

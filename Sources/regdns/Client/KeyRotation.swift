@@ -50,15 +50,15 @@ struct KeyRotation: Sendable {
     ) throws(UserError) {
         guard let key = new.first, new.count == 1 else {
             throw UserError(
-                what: "--new", why: "its file has \(new.count) keys, and one is wanted",
-                remedy: "'regdns keygen gossip' makes one")
+                what: "--new", why: "expected one key in the file, found \(new.count)",
+                remedy: "generate one with 'regdns keygen gossip'")
         }
         self.new = key
         self.old = old.filter { $0 != key }
         guard !self.old.isEmpty else {
             throw UserError(
-                what: "--old", why: "its file has no other key than that of --new",
-                remedy: "name a copy of the old key file; the nodes rewrite their own")
+                what: "--old", why: "the file contains only the key of --new",
+                remedy: "pass a copy of the old key file, because each node rewrites its own")
         }
         self.entry = entry
         self.tell = tell
@@ -71,7 +71,7 @@ struct KeyRotation: Sendable {
                 try check(try await node.api.clusterKeys())
             } catch {
                 throw UserError(
-                    error.status, what: name(node), why: "\(error.why), so nothing was changed by this run",
+                    error.status, what: name(node), why: "\(error.why), so no keys were changed",
                     remedy: error.status == .unreachable ? Self.reachable : error.remedy)
             }
         }
@@ -79,7 +79,7 @@ struct KeyRotation: Sendable {
         for step in Step.allCases {
             warnings = []
             for (place, node) in nodes.enumerated() {
-                watch("\(step.rawValue) at \(node.name), member \(place + 1) of \(nodes.count)")
+                watch("\(step.rawValue) on \(node.name) (member \(place + 1) of \(nodes.count))")
                 do throws(UserError) {
                     let keys = try await take(step, at: node)
                     if let text = keys.member("warning")?.stringValue { warnings.append("\(node.name): \(text)") }
@@ -87,7 +87,7 @@ struct KeyRotation: Sendable {
                     throw stopped(error, step, nodes, at: place)
                 }
             }
-            tell("\(done(step)) at \(Self.list(nodes))")
+            tell("\(done(step)) on \(Self.list(nodes))")
         }
         return End(members: nodes.map(\.name), warnings: warnings)
     }
@@ -100,7 +100,7 @@ struct KeyRotation: Sendable {
     private func take(_ step: Step, at node: Node) async throws(UserError) -> JSONValue {
         let deadline = ContinuousClock.now + patience
         var refusal = UserError(
-            .refused, what: node.name, why: "does not confirm the change", remedy: "look into its log")
+            .refused, what: node.name, why: "did not confirm the change", remedy: "check the node's log")
         var keys = try await node.api.clusterKeys()
         while let key = open(step, in: Self.fingerprints(keys)) {
             guard ContinuousClock.now < deadline else { throw refusal }
@@ -129,18 +129,19 @@ struct KeyRotation: Sendable {
         let rows = keys.member("keys")?.arrayValue ?? []
         guard !rows.isEmpty else {
             throw UserError(
-                .refused, what: "keys", why: "encrypts nothing", remedy: "restart all nodes with --gossip-key-file")
+                .refused, what: "keys", why: "does not encrypt gossip",
+                remedy: "restart all nodes with --gossip-key-file")
         }
         guard !rows.contains(where: { $0.member("kind")?.stringValue == "passphrase" }) else {
             throw UserError(
-                .refused, what: "keys", why: "makes its keys from a passphrase",
-                remedy: "POST /api/v1/cluster/keys/rotate at one node goes on to the next key")
+                .refused, what: "keys", why: "derives its keys from a passphrase",
+                remedy: "send POST /api/v1/cluster/keys/rotate to one node to switch to the next key")
         }
         let known = Set(([new] + old).map(\.fingerprint))
         if let other = Self.fingerprints(keys).first(where: { !known.contains($0) }) {
             throw UserError(
-                .refused, what: "keys", why: "has the key of fingerprint \(other), which neither file holds",
-                remedy: "add it to the file of --old, from the --gossip-key-file of that node")
+                .refused, what: "keys", why: "has a key with fingerprint \(other) that is in neither file",
+                remedy: "copy it from that node's --gossip-key-file to the --old file")
         }
     }
 
@@ -162,7 +163,7 @@ struct KeyRotation: Sendable {
             guard ContinuousClock.now < deadline, (try? await Task.sleep(for: Self.pause)) != nil else {
                 throw UserError(
                     .refused, what: "member \(silent.name)",
-                    why: "has no HTTP listener, so nothing was changed by this run",
+                    why: "has no HTTP listener, so no keys were changed",
                     remedy: "start it with --http, then run the same command again")
             }
         }
@@ -199,13 +200,13 @@ struct KeyRotation: Sendable {
         guard member.member("state")?.stringValue != "dead" else {
             throw UserError(
                 .refused, what: "member \(name)",
-                why: "is dead, and could not come back with the old key, so nothing was changed by this run",
-                remedy: "start it, or give it up by POST /api/v1/cluster/force-leave/\(PercentEncoding.part(name))")
+                why: "is dead and could not rejoin with the old key, so no keys were changed",
+                remedy: "start it, or remove it with POST /api/v1/cluster/force-leave/\(PercentEncoding.part(name))")
         }
         guard member.member("role")?.stringValue == "regdns" else {
             throw UserError(
-                .refused, what: "member \(name)", why: "is no node of regdns, so nothing was changed by this run",
-                remedy: "install, use and remove the key at each node by itself, over /api/v1/cluster/keys/")
+                .refused, what: "member \(name)", why: "is not a regdns node, so no keys were changed",
+                remedy: "install, use and remove the key on each node separately, through /api/v1/cluster/keys/")
         }
         guard let text = member.member("address")?.stringValue, case .address(let gossip)? = try? Seed(text),
             let port = member.member("metadata")?.member("a")?.stringValue.flatMap({ UInt16($0) }),
@@ -226,8 +227,7 @@ struct KeyRotation: Sendable {
     // MARK: Words
 
     private static let reachable =
-        "have it run with --http where this machine reaches it, or name its server with --server, then run the same "
-        + "command again"
+        "make its --http port reachable from this machine, or add its URL to --server, then run the same command again"
 
     private func name(_ node: Node) -> String { "\(node.name) at \(node.api.http.server)" }
 
@@ -236,7 +236,7 @@ struct KeyRotation: Sendable {
     private func done(_ step: Step) -> String {
         switch step {
         case .install: "the new key is installed"
-        case .use: "the new key encrypts"
+        case .use: "the new key is in use"
         case .remove: "the old key is removed"
         }
     }
@@ -246,14 +246,14 @@ struct KeyRotation: Sendable {
         let before =
             switch step {
             case .install: ""
-            case .use: "the new key is installed everywhere, "
-            case .remove: "the new key encrypts everywhere, "
+            case .use: "the new key is installed on all members, and "
+            case .remove: "the new key is in use on all members, and "
             }
         let (ready, late) = (Self.list(nodes[..<place]), Self.list(nodes[place...]))
-        let places = ready.isEmpty ? "nowhere yet" : "at \(ready), not at \(late)"
+        let places = ready.isEmpty ? "on no member yet" : "on \(ready) but not on \(late)"
         return UserError(
             error.status, what: name(nodes[place]), why: "\(error.why): \(before)\(done(step)) \(places)",
             remedy: error.status == .unreachable
-                ? Self.reachable : "mend that, then run the same command again, which goes on from here")
+                ? Self.reachable : "fix the problem, then run the same command again to resume")
     }
 }

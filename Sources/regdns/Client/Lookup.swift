@@ -7,7 +7,7 @@ struct Lookup: Sendable {
 
     /// The whole answer to a question.
     func ask(_ question: Question) async throws(UserError) -> NameServer.Reply {
-        guard let address = server.socketAddress else { throw failure("has no address") }
+        guard let address = server.socketAddress else { throw failure("is not a usable address") }
         do {
             return try await NameServer(address).ask(question)
         } catch {
@@ -18,7 +18,7 @@ struct Lookup: Sendable {
     private func failure(_ why: String) -> UserError {
         UserError(
             .unreachable, what: "DNS server \(server)", why: why,
-            remedy: "start one with 'regdns serve', or name it with --dns")
+            remedy: "start a server with 'regdns serve', or select another with --dns")
     }
 }
 

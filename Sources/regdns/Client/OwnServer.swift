@@ -44,8 +44,8 @@ enum OwnServer: Equatable {
         }
         guard let listener = listeners.first(where: \.isLoopback) ?? listeners.first else {
             throw UserError(
-                what: values.place(ListenerSettings.http.spec.name), why: "says no port that could be asked",
-                remedy: "name a server with --server, or give --http a port")
+                what: values.place(ListenerSettings.http.spec.name), why: "has no fixed port to check",
+                remedy: "select the server with --server, or set a port in --http")
         }
         let host =
             switch listener.host {

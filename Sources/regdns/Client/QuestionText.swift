@@ -16,15 +16,15 @@ extension Question {
         let typeName = type ?? (reverse == nil ? "A" : "PTR")
         guard let type = RRType(name: typeName) else {
             throw QuestionFault(
-                field: "type", why: "\(PlainText.quoted(typeName)) is no record type",
-                remedy: "write one like A, SRV, TXT or TYPE65")
+                field: "type", why: "\(PlainText.quoted(typeName)) is not a valid record type",
+                remedy: "use a type such as A, SRV, TXT or TYPE65")
         }
         do {
             self.init(name: try DomainName(reverse ?? name), type: type)
         } catch {
             throw QuestionFault(
                 field: "name", why: "\(PlainText.quoted(name)) is not a domain name: \(error)",
-                remedy: "write a name like web.skydns.local")
+                remedy: "use a name such as web.skydns.local")
         }
     }
 }

@@ -14,7 +14,7 @@ struct ServerURL: Hashable, Sendable, CustomStringConvertible {
         } catch {
             throw UserError(
                 what: "--server", why: "\(PlainText.quoted(text)) \(error.why)",
-                remedy: "write one like \(Self.defaultText)")
+                remedy: "use a URL such as \(Self.defaultText)")
         }
     }
 

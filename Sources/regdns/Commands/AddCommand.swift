@@ -6,14 +6,17 @@ import RegistryClient
 /// `regdns add`: registers an instance, and with `--keep` holds it until it is told to stop.
 struct AddCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "add",
-        abstract: "Register an instance and print its id.",
-        discussion: """
-            The lease is how long the registration lives without a heartbeat: then it is gone, unless --keep renews it
-            or --lease never lets it stay. --ttl is how long an answer about it may be cached. --keep stays, sends
-            heartbeats, registers again after a loss, and deregisters on SIGINT or SIGTERM. The id goes to standard
-            output, what else there is to say to standard error.
-            """)
+        commandName: "add", abstract: "Register an instance and print its ID.",
+        discussion: CommandHelp.discussion(
+            """
+            The instance expires when its lease runs out without a heartbeat. Use --lease never for a permanent \
+            instance, or --keep to stay in the foreground and send heartbeats. With --keep, the command registers \
+            again if the registration is lost, and deregisters on SIGINT or SIGTERM.
+
+            The ID goes to standard output and notices go to standard error.
+            """,
+            examples: "regdns add db 10.0.0.9:5432 --lease never",
+            "regdns add web 10.0.0.8:8000 --tag v2 --lease 30s --keep"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String
@@ -21,32 +24,34 @@ struct AddCommand: AsyncParsableCommand {
     @Argument(help: ArgumentHelp("HOST, HOST:PORT, [IPv6]:PORT or a URL.", valueName: "ENDPOINT"))
     var endpoint: String
 
-    @Option(name: .customLong("tag"), help: ArgumentHelp("A tag; repeat it for more.", valueName: "TAG"))
+    @Option(name: .customLong("tag"), help: ArgumentHelp("Tag for the instance. Can be repeated.", valueName: "TAG"))
     var tags: [String] = []
 
-    @Option(help: ArgumentHelp("Id of the instance (default: made from service and endpoint).", valueName: "ID"))
+    @Option(help: ArgumentHelp("Instance ID (default: derived from the service and endpoint).", valueName: "ID"))
     var id: String?
 
     @Option(
         help: ArgumentHelp(
-            "Life without a heartbeat, or never to let it stay (default: the server's).", valueName: "DURATION"))
+            "How long the instance lives without a heartbeat, or 'never' (default: the server's --lease-default).",
+            valueName: "DURATION"))
     var lease: String?
 
-    @Option(help: ArgumentHelp("How long an answer may be cached.", valueName: "SECONDS"))
+    @Option(help: ArgumentHelp("How long DNS responses may be cached.", valueName: "SECONDS"))
     var ttl: String?
 
     @Option(
-        help: ArgumentHelp("tcp, udp, http, https or user (default: from the URL, else tcp).", valueName: "TYPE"))
+        help: ArgumentHelp(
+            "Endpoint type: tcp, udp, http, https or user (default: the URL's scheme, or tcp).", valueName: "TYPE"))
     var type: String?
 
     @Option(help: ArgumentHelp("SRV priority.", valueName: "N")) var priority: Int?
     @Option(help: ArgumentHelp("SRV weight.", valueName: "N")) var weight: Int?
     @Option(help: ArgumentHelp("Text of the TXT record.", valueName: "TEXT")) var text: String?
-    @Option(help: ArgumentHelp("Any JSON value kept with it.", valueName: "JSON")) var metadata: String?
+    @Option(help: ArgumentHelp("Any JSON value to store with the instance.", valueName: "JSON")) var metadata: String?
     @Option(help: ArgumentHelp("UP, STARTING or OUT_OF_SERVICE (default: UP).", valueName: "STATUS"))
     var status: String?
 
-    @Flag(help: "Stay, send heartbeats, and deregister at the end.") var keep = false
+    @Flag(help: "Keep running, send heartbeats, and deregister on exit.") var keep = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
@@ -93,8 +98,8 @@ struct AddCommand: AsyncParsableCommand {
                 duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
             else {
                 throw UserError(
-                    what: "--lease", why: "\(PlainText.quoted(lease)) is not a duration of whole seconds",
-                    remedy: "write one like 30s or 1m30s, or never")
+                    what: "--lease", why: "\(PlainText.quoted(lease)) is not a duration in whole seconds",
+                    remedy: "use a value such as 30s or 1m30s, or 'never'")
             }
             instance.lease = .time(duration)
         }
@@ -102,7 +107,7 @@ struct AddCommand: AsyncParsableCommand {
             guard let seconds = ValueForm<Int>.seconds.read(ttl) else {
                 throw UserError(
                     what: "--ttl", why: "\(PlainText.quoted(ttl)) is not a number of seconds",
-                    remedy: "write whole seconds like 3600, or 1h")
+                    remedy: "use a value such as 3600 or 1h")
             }
             instance.answerTTL = .seconds(seconds)
         }
@@ -111,7 +116,8 @@ struct AddCommand: AsyncParsableCommand {
                 instance.metadata = try JSONValue.parse(Array(metadata.utf8))
             } catch {
                 throw UserError(
-                    what: "--metadata", why: "\(PlainText.quoted(metadata)) is no JSON", remedy: "write a JSON value")
+                    what: "--metadata", why: "\(PlainText.quoted(metadata)) is not valid JSON",
+                    remedy: #"use a value such as '{"zone": "a"}'"#)
             }
         }
         instance.id = id

@@ -56,8 +56,8 @@ enum Amalgam8Program {
         if version.contains(where: { line.text($0.name) != nil }) { return .version }
         if let word = line.rest.first {
             throw UserError(
-                what: "command line", why: "\(PlainText.quoted(word)) is no flag of \(name)",
-                remedy: "'\(name) --help' lists them")
+                what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
+                remedy: "see '\(name) --help'")
         }
         var variables: [String: String] = [:]
         for flag in flags {
@@ -83,14 +83,15 @@ enum Amalgam8Program {
     }
 
     static var help: String {
-        """
-        \(name) [flags]: regdns in the place of Amalgam8's registry.
-
-        Each flag, and its variable A8_ with the name in capitals, stands for a setting of 'regdns serve':
-
-        \(GoFlags.help(flags, dashes: "--"))
-
-        'regdns serve --help' explains the settings. Variables set what has no flag here.
-        """
+        CommandHelp.page(
+            "\(name) [FLAGS]",
+            CommandHelp.wrap(
+                "Runs regdns as a replacement for the Amalgam8 registry. Each flag can also be set with A8_ and "
+                    + "its name in upper case, and maps to a setting of 'regdns serve':"),
+            GoFlags.help(flags, dashes: "--"),
+            CommandHelp.wrap(
+                "See 'regdns serve --help' for these settings. Use REGDNS_* environment variables for any other "
+                    + "setting."),
+            example: "\(name) --api_port 8080 --auth_mode trusted")
     }
 }

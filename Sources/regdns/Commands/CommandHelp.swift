@@ -8,4 +8,27 @@ enum CommandHelp {
         let list = (["EXAMPLES:"] + examples.map { "  " + $0 }).joined(separator: "\n")
         return description.isEmpty ? list : description + "\n\n" + list
     }
+
+    /// The help of a replaced program, which ArgumentParser does not format.
+    ///
+    /// - Parameter sections: paragraphs from `wrap` and tables from `GoFlags.help`.
+    static func page(_ sections: String..., example: String) -> String {
+        (sections.filter { !$0.isEmpty } + ["Example:\n  " + example]).joined(separator: "\n\n")
+    }
+
+    /// Wraps a paragraph to the terminal's width. Lines after the first are indented by `indent` columns, and the first
+    /// line is assumed to start at that column.
+    static func wrap(_ text: String, indent: Int = 0) -> String {
+        let columns = ProcessFacts.environment["COLUMNS"].flatMap { Int($0) } ?? Screen.standardOutput.columns ?? 80
+        let width = max(columns, indent + 20) - indent
+        var lines: [String] = []
+        for word in text.split(whereSeparator: \.isWhitespace) {
+            if let last = lines.last, last.count + 1 + word.count < width {
+                lines[lines.count - 1] = last + " " + word
+            } else {
+                lines.append(String(word))
+            }
+        }
+        return lines.joined(separator: "\n" + String(repeating: " ", count: indent))
+    }
 }

@@ -7,31 +7,36 @@ import RegistryStore
 /// `regdns define`: says what a service is.
 struct DefineCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "define", abstract: "Say what a service is, beside where it runs.",
-        discussion: """
-            The definition is a JSON object, and is kept as it is written until 'regdns undefine', whether the service
-            runs or not. Known members are content_hash, docker_hash, requirements.network.soft.rtt,
-            requirements.network.hard.rtt, requirements.cpu and requirements.memory.
-            """)
+        commandName: "define", abstract: "Store the definition of a service.",
+        discussion: CommandHelp.discussion(
+            """
+            A definition is a JSON object that describes a service, whether or not the service has instances. It is \
+            stored as written until 'regdns undefine' deletes it. Any field is allowed. regdns displays \
+            content_hash, docker_hash, requirements.network.soft.rtt, requirements.network.hard.rtt, \
+            requirements.cpu and requirements.memory.
+            """,
+            examples: "regdns define web web.json", #"regdns define web '{"requirements": {"cpu": 2}}'"#,
+            "regdns define web --build service-conf.json example/web:1.0"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String
 
     @Argument(
-        help: ArgumentHelp("File with the definition, - for standard input, or the JSON itself.", valueName: "FILE"),
+        help: ArgumentHelp(
+            "Definition file, '-' for standard input, or inline JSON. With --build, the image name.", valueName: "FILE"),
         completion: .file())
     var source: String?
 
     @Option(
-        help: ArgumentHelp("File with the definition, or - for standard input.", valueName: "FILE"), completion: .file()
+        help: ArgumentHelp("Definition file, or '-' for standard input.", valueName: "FILE"), completion: .file()
     )
     var file: String?
 
     @Option(
         name: .customLong("build"),
         help: ArgumentHelp(
-            "Build an image by this configuration, push it as what stands in place of FILE, and define the service by "
-                + "both.", valueName: "CONFIG"), completion: .file())
+            "Build an image from this PhysarumSM service configuration, push it, and define the service from the "
+                + "configuration and the image's hashes.", valueName: "CONFIG"), completion: .file())
     var config: String?
 
     @OptionGroup(title: "Server") var client: ClientOptions
@@ -52,8 +57,8 @@ struct DefineCommand: AsyncParsableCommand {
         guard let config else { return try DefinitionSource(argument: source, file: file).read() }
         guard let image = source, file == nil else {
             throw UserError(
-                what: "--build", why: "the image has no name",
-                remedy: "write 'regdns define SERVICE --build CONFIG IMAGE'")
+                what: "--build", why: "the image name is missing",
+                remedy: "use 'regdns define SERVICE --build CONFIG IMAGE'")
         }
         // A server that is not there is noticed before the image is built.
         _ = try await api.definition(of: service)
@@ -64,8 +69,13 @@ struct DefineCommand: AsyncParsableCommand {
 /// `regdns describe`: the definition of a service.
 struct DescribeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "describe", abstract: "Show what a service is; exit status 1 when it is not defined.",
-        discussion: "JSON output is the exact text given to 'regdns define', with control characters escaped.")
+        commandName: "describe", abstract: "Show the definition of a service.",
+        discussion: CommandHelp.discussion(
+            """
+            JSON output is the text given to 'regdns define', with control characters escaped. Exits with status 1 \
+            if the service has no definition.
+            """,
+            examples: "regdns describe web"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String
@@ -79,8 +89,8 @@ struct DescribeCommand: AsyncParsableCommand {
             var reader = JSONReader(text, ignoresMark: true)
             guard let definition = try? reader.readValue() else {
                 throw UserError(
-                    .refused, what: service, why: "its definition is no JSON",
-                    remedy: "'regdns define' puts another one in its place")
+                    .refused, what: service, why: "its definition is not valid JSON",
+                    remedy: "replace it with 'regdns define'")
             }
             StandardStreams.print(DefinitionReport.table(definition).text(on: .standardOutput))
         case .json:
@@ -93,7 +103,9 @@ struct DescribeCommand: AsyncParsableCommand {
 /// `regdns definitions`: what all services are.
 struct DefinitionsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "definitions", abstract: "Show all definitions of services.")
+        commandName: "definitions", abstract: "List all service definitions.",
+        discussion: CommandHelp.discussion(
+            examples: "regdns definitions"))
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
@@ -104,7 +116,7 @@ struct DefinitionsCommand: AsyncParsableCommand {
         case .json: StandardStreams.print(JSONValue.object(definitions).line)
         }
         if definitions.isEmpty, client.format == .table {
-            StandardStreams.complain("regdns: no service is defined yet; 'regdns define SERVICE FILE' does that")
+            StandardStreams.complain("regdns: no services are defined; add one with 'regdns define SERVICE FILE'")
         }
     }
 }
@@ -112,7 +124,12 @@ struct DefinitionsCommand: AsyncParsableCommand {
 /// `regdns undefine`: deletes the definition of a service.
 struct UndefineCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "undefine", abstract: "Delete the definition of a service; its instances stay.")
+        commandName: "undefine", abstract: "Delete the definition of a service.",
+        discussion: CommandHelp.discussion(
+            """
+            The service's instances stay registered.
+            """,
+            examples: "regdns undefine web"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String
@@ -131,7 +148,8 @@ struct UndefineCommand: AsyncParsableCommand {
 extension UserError {
     fileprivate static func undefined(_ service: String) -> UserError {
         UserError(
-            .refused, what: service, why: "has no definition", remedy: "'regdns definitions' shows which services have")
+            .refused, what: service, why: "has no definition",
+            remedy: "run 'regdns definitions' to list the defined services")
     }
 }
 
@@ -151,10 +169,11 @@ enum DefinitionSource: Equatable {
         switch (argument, file) {
         case (nil, nil):
             throw UserError(
-                what: "define", why: "there is no definition",
-                remedy: "name its file, write - for standard input, or write the JSON object itself")
+                what: "define", why: "the definition is missing",
+                remedy: "pass a file, '-' for standard input, or an inline JSON object")
         case (_?, _?):
-            throw UserError(what: "--file", why: "the definition is given twice", remedy: "give one of the two")
+            throw UserError(
+                what: "--file", why: "the definition is given twice", remedy: "use either the argument or --file")
         case (nil, let path?): self = path == "-" ? .standardInput : .file(path)
         case (let text?, nil):
             let isObject = text.first { !$0.isWhitespace } == "{"
@@ -168,11 +187,11 @@ enum DefinitionSource: Equatable {
         case .standardInput: return try Self.readStandardInput()
         case .file(let path):
             do throws(TextFile.ReadError) {
-                return try TextFile.read(path, maxBytes: Self.octetsMax)
+                return try TextFile.utf8(path, maxBytes: Self.octetsMax)
             } catch {
                 throw UserError(
                     what: PlainText.quoted(path), why: error.why,
-                    remedy: "name a file with a JSON object, or write - for standard input")
+                    remedy: "pass a file that contains a JSON object, or '-' for standard input")
             }
         }
     }
@@ -182,11 +201,15 @@ enum DefinitionSource: Equatable {
         while case let octet = getchar(), octet >= 0 {
             guard octets.count < octetsMax else {
                 throw UserError(
-                    what: "standard input", why: "has more than the \(octetsMax) bytes allowed",
-                    remedy: "write a shorter definition")
+                    what: "standard input", why: "is too large (the limit is \(octetsMax) bytes)",
+                    remedy: "shorten the definition")
             }
             octets.append(UInt8(truncatingIfNeeded: octet))
         }
-        return octets
+        do throws(TextFile.ReadError) {
+            return try TextDecoder.decode(octets)
+        } catch {
+            throw UserError(what: "standard input", why: error.why, remedy: "send the definition as UTF-8 text")
+        }
     }
 }

@@ -31,8 +31,8 @@ struct GoFlags {
                     break
                 }
                 throw UserError(
-                    what: "command line", why: "\(PlainText.quoted(argument)) is no flag of \(program)",
-                    remedy: "'\(program) --help' lists them")
+                    what: "command line", why: "\(PlainText.quoted(argument)) is not a flag of \(program)",
+                    remedy: "see '\(program) --help'")
             }
             if parts.count == 2 {
                 given[name, default: []].append(String(parts[1]))
@@ -41,7 +41,7 @@ struct GoFlags {
             } else if let next = rest.popFirst() {
                 given[name, default: []].append(next)
             } else {
-                throw UserError(what: argument, why: "has no value", remedy: "write one behind it")
+                throw UserError(what: argument, why: "needs a value", remedy: "add one after the flag")
             }
         }
         self.rest = Array(rest)
@@ -66,7 +66,8 @@ struct GoFlags {
         guard let text = text(name) else { return false }
         guard let isOn = ValueForm<Bool>.boolean.read(text) else {
             throw UserError(
-                what: "-\(name)", why: "\(PlainText.quoted(text)) is not true or false", remedy: "write it alone")
+                what: "-\(name)", why: "\(PlainText.quoted(text)) is not true or false",
+                remedy: "use the flag without a value to turn it on")
         }
         return isOn
     }
@@ -75,7 +76,8 @@ struct GoFlags {
     static func help(_ flags: [Flag], dashes: String = "-") -> String {
         flags.map { flag in
             let name = "  \(dashes)\(flag.name)"
-            return name + String(repeating: " ", count: max(1, 26 - name.utf8.count)) + flag.meaning
+            return name + String(repeating: " ", count: max(1, 26 - name.utf8.count))
+                + CommandHelp.wrap(flag.meaning, indent: 26)
         }.joined(separator: "\n")
     }
 }

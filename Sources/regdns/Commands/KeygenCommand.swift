@@ -3,17 +3,23 @@ import Basics
 import Cryptography
 import Tokens
 
-/// `regdns keygen`: makes a secret and prints it.
+/// `regdns keygen`: generates a secret and prints it or writes it to a new file.
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keygen", abstract: "Make a gossip key, a token, or a line for a user.",
-        discussion: """
-            gossip: 32 random octets in base64, for --gossip-key or a line of --gossip-key-file.
-            token: 32 random octets in letters that need no escapes in a URL or a header.
-            user: a line of --users-file for NAME. Without --password-file a password is made, and told on standard
-            error.
-            dnssec: not in this version.
-            """)
+        commandName: "keygen", abstract: "Generate a gossip key, a token or a user entry.",
+        discussion: CommandHelp.discussion(
+            """
+            'gossip' generates 32 random bytes in base64, for --gossip-key-file.
+
+            'token' generates 32 random bytes in URL-safe base64, for --operator-token-file or --jwt-secret-file.
+
+            'user' generates a line of --users-file for NAME. Without --password-file, it generates a password and \
+            prints it to standard error.
+
+            'dnssec' is not available in this version.
+            """,
+            examples: "regdns keygen gossip --out gossip.key", "regdns keygen token --out operator.token",
+            "regdns keygen user alice --namespace team --out users"))
 
     enum Kind: String, ExpressibleByArgument, CaseIterable {
         case gossip
@@ -22,58 +28,73 @@ struct KeygenCommand: ParsableCommand {
         case dnssec
     }
 
-    @Argument(help: ArgumentHelp("What for.", valueName: "gossip|token|user|dnssec"))
+    @Argument(help: ArgumentHelp("The kind of secret.", valueName: "gossip|token|user|dnssec"))
     var kind: Kind
 
-    @Argument(help: ArgumentHelp("Of the user.", valueName: "NAME"))
+    @Argument(help: ArgumentHelp("User name, for 'keygen user'.", valueName: "NAME"))
     var name: String?
 
-    @Option(help: ArgumentHelp("The user's namespace.", valueName: "NAME"))
+    @Option(help: ArgumentHelp("The user's namespace.", valueName: "NS"))
     var namespace = "default"
 
     @Option(
         help: ArgumentHelp(
-            "Keys that the user may use begin so; several, repeated (default: all of the namespace).",
+            "Limit the user to keys with this prefix. Can be repeated (default: all keys in the namespace).",
             valueName: "PREFIX"))
     var prefix: [String] = []
 
-    @Option(help: ArgumentHelp("File with the user's password.", valueName: "FILE"), completion: .file())
+    @Option(help: ArgumentHelp("Read the user's password from a file.", valueName: "FILE"), completion: .file())
     var passwordFile: String?
 
+    @Option(
+
+        help: ArgumentHelp(
+            "Write to a new file with mode 0600 instead of standard output. Fails if the file exists.",
+            valueName: "FILE"), completion: .file())
+    var out: String?
+
     func run() throws {
+        if kind != .user, name != nil || namespace != "default" || !prefix.isEmpty || passwordFile != nil {
+            StandardStreams.complain(
+                "regdns: keygen \(kind.rawValue): NAME, --namespace, --prefix and --password-file apply only to "
+                    + "'keygen user'; use --out to write a file")
+        }
         switch kind {
-        case .gossip: StandardStreams.print(Secret.base64())
-        case .token: StandardStreams.print(Secret.urlSafe())
+        case .gossip: try SecretOutput.write(Secret.base64(), to: out, replacing: false)
+        case .token: try SecretOutput.write(Secret.urlSafe(), to: out, replacing: false)
         case .user: try makeUser()
         case .dnssec:
-            throw UserError.notInThisVersion("keygen dnssec", remedy: "'dnssec-keygen' of BIND makes such keys")
+            throw UserError.notInThisVersion("keygen dnssec", remedy: "use BIND's 'dnssec-keygen' instead")
         }
     }
 
     private func makeUser() throws {
         guard let name, !name.isEmpty, !namespace.isEmpty else {
             throw UserError(
-                what: "keygen user", why: "it needs a name and a namespace", remedy: "write 'regdns keygen user NAME'")
+                what: "keygen user", why: "the name and the namespace must not be empty",
+                remedy: "use 'regdns keygen user NAME'")
         }
         // Clients write a colon behind the name (RFC 7617).
         guard !name.utf8.contains(UInt8(ascii: ":")) else {
             throw UserError(
-                what: "keygen user", why: "no client can send a name with a colon", remedy: "choose another name")
+                what: "keygen user", why: "a user name cannot contain a colon", remedy: "choose another name")
         }
         let password: String
         if let passwordFile {
             let octets = try SecretFile(place: "--password-file", path: passwordFile).read()
             guard let text = String(validating: octets, as: UTF8.self) else {
                 throw UserError(
-                    what: "--password-file \(passwordFile)", why: "is no UTF-8", remedy: "write the password in UTF-8")
+                    what: "--password-file \(passwordFile)", why: "is not valid UTF-8",
+                    remedy: "save the password as UTF-8")
             }
             password = text
         } else {
             password = Secret.urlSafe()
-            StandardStreams.complain("password: \(password)")
         }
         let hash = try PasswordHash(of: password)
-        StandardStreams.print(UserFile.line(name: name, password: hash, namespace: namespace, prefixes: prefix))
+        let line = UserFile.line(name: name, password: hash, namespace: namespace, prefixes: prefix)
+        try SecretOutput.write(line, to: out, replacing: false)
+        if passwordFile == nil { StandardStreams.complain("password: \(password)") }
     }
 }
 

@@ -7,28 +7,34 @@ import Replication
 /// `regdns keys`: the gossip keys of a whole cluster.
 struct KeysCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keys", abstract: "Change the gossip key of a whole cluster.", subcommands: [RotateKeys.self])
+        commandName: "keys", abstract: "Manage the gossip keys of a cluster.",
+        discussion: CommandHelp.discussion(
+            examples: "regdns keys rotate --old old.key --new new.key"),
+        subcommands: [RotateKeys.self])
 
     /// `regdns keys rotate`: a new key in place of the old one.
     struct RotateKeys: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "rotate", abstract: "Put a new gossip key in place of the old one, at all nodes.",
-            discussion: """
-                Installs the new key at every member, has every member encrypt with it, then removes the old one from \
-                every member; each step is confirmed everywhere before the next. Whatever stops it, the nodes go on \
-                understanding each other, and the same command goes on from there.
-                Members are called at the address of their gossip and the port of their HTTP listener, those that \
-                --server names at that URL.
-                """)
+            commandName: "rotate", abstract: "Replace the gossip key on every node.",
+            discussion: CommandHelp.discussion(
+                """
+                Installs the new key on every member, switches every member to it, and then removes the old key. All \
+                members confirm each step before the next one starts, so the nodes can still communicate if the \
+                rotation is interrupted. Run the same command again to resume.
+
+                Each member is contacted at its gossip address and HTTP port, or at its URL if --server lists it.
+                """,
+                examples: "regdns keygen gossip --out new.key", "regdns keys rotate --old old.key --new new.key"))
 
         @Option(
-            help: ArgumentHelp("File of the new key; 'regdns keygen gossip' makes one.", valueName: "FILE"),
+            help: ArgumentHelp("File with the new key, from 'regdns keygen gossip'.", valueName: "FILE"),
             completion: .file())
         var new: String
 
         @Option(
             help: ArgumentHelp(
-                "File of the old key: a copy, since the nodes rewrite their own --gossip-key-file.", valueName: "FILE"),
+                "File with the old key. Use a copy, because each node rewrites its own --gossip-key-file.",
+                valueName: "FILE"),
             completion: .file())
         var old: String
 
@@ -39,7 +45,8 @@ struct KeysCommand: AsyncParsableCommand {
             let progress = ProgressLine()
             defer { progress.clear() }
             var rotation = try KeyRotation(
-                new: Self.keys("--new", new), old: Self.keys("--old", old), entry: try client.api(),
+                new: Self.keys("--new", new), old: Self.keys("--old", old),
+                entry: try client.nodeAPI(command: "keys rotate"),
                 tell: { line in
                     progress.clear()
                     if format == .table { StandardStreams.print(PlainText.oneLine(line)) }

@@ -6,44 +6,50 @@ import JSON
 /// `regdns lookup`: asks over DNS and prints as dig's short form does.
 struct LookupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "lookup",
-        abstract: "Ask over DNS.",
-        discussion: """
-            Prints the data of the answer's records, one per line, as dig +short does. An address as NAME asks for its
-            reverse name. Exit status 1 when the server has no answer.
+        commandName: "lookup", abstract: "Send a DNS query and print the answer.",
+        discussion: CommandHelp.discussion(
+            """
+            Prints the data of each answer record on its own line, like 'dig +short'. If NAME is an IP address, \
+            sends a reverse query. Exits with status 1 if there is no answer.
 
-            With --explain the server tells over HTTP what the DNS answers and why: which registrations are in the
-            answer, which are left out, whom it asked.
-            """)
+            With --explain, the query goes through the HTTP API, and the output shows which instances are in the \
+            answer, which were omitted and why, and which upstream was queried.
+            """,
+            examples: "regdns lookup web.skydns.local SRV", "regdns lookup web.skydns.local --dns 10.0.0.2:53",
+            "regdns lookup web.skydns.local --explain"))
 
-    @Argument(help: ArgumentHelp("The name, or an address.", valueName: "NAME"))
+    @Argument(help: ArgumentHelp("A domain name, or an IP address for a reverse query.", valueName: "NAME"))
     var name: String
 
-    @Argument(help: ArgumentHelp("The record type (default: A, for addresses PTR).", valueName: "TYPE"))
+    @Argument(help: ArgumentHelp("Record type (default: A, or PTR for an IP address).", valueName: "TYPE"))
     var type: String?
 
-    @Option(help: ArgumentHelp("The DNS server (default: 127.0.0.1:5354).", valueName: "IP[:PORT]"))
+    @Option(help: ArgumentHelp("DNS server to query (default: 127.0.0.1:5354).", valueName: "IP[:PORT]"))
     var dns: String?
 
-    @Flag(help: "Tell why the answer is what it is.") var explain = false
+    @Flag(help: "Explain how the server in --server built the answer.") var explain = false
 
-    @Flag(help: "Ask over TLS (not in this version).") var tls = false
-    @Flag(help: "Ask over HTTPS (not in this version).") var https = false
-    @Flag(name: .customLong("trace-forward"), help: "Show the forwarded path (not in this version).")
+    @Flag(help: "Use DNS over TLS (not available in this version).") var tls = false
+    @Flag(help: "Use DNS over HTTPS (not available in this version).") var https = false
+    @Flag(name: .customLong("trace-forward"), help: "Show the forwarding path (not available in this version).")
     var traceForward = false
 
-    @OptionGroup(title: "Server, with --explain") var client: ClientOptions
+    @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
         for (flag, given) in [("--tls", tls), ("--https", https), ("--trace-forward", traceForward)] where given {
-            throw UserError.notInThisVersion(flag, remedy: "leave it out")
+            throw UserError.notInThisVersion(flag, remedy: "remove the option")
         }
         let question = try question()
         if explain { return try await explain(question) }
+        if client.namespace != nil {
+            StandardStreams.complain(
+                "regdns: --namespace: has no effect on a DNS query; query a name in the namespace's domain instead")
+        }
         guard let server = SocketEndpoint.parse(dns ?? "127.0.0.1:5354", defaultPort: 53), server.port != 0 else {
             throw UserError(
                 what: "--dns", why: "\(PlainText.quoted(dns ?? "")) is not the address of a DNS server",
-                remedy: "write IP:PORT like 127.0.0.1:5354")
+                remedy: "use IP:PORT, such as 127.0.0.1:5354")
         }
         let reply = try await Lookup(server: server).ask(question)
         switch client.output ?? .table {
@@ -60,7 +66,8 @@ struct LookupCommand: AsyncParsableCommand {
     private func explain(_ question: Question) async throws(UserError) {
         if dns != nil {
             throw UserError(
-                what: "--dns", why: "with --explain the server is asked over HTTP", remedy: "name it with --server")
+                what: "--dns", why: "cannot be combined with --explain, which uses the HTTP API",
+                remedy: "select the server with --server")
         }
         let answer = try await client.api().lookup(question)
         switch client.output ?? .table {
@@ -86,13 +93,13 @@ struct LookupCommand: AsyncParsableCommand {
         let remedy: String
         switch rcode {
         case RCODE.noError.name:
-            (why, remedy) = ("the name exists and has no such records", "ask for another type")
+            (why, remedy) = ("the name exists but has no records of this type", "try another record type")
         case RCODE.nxDomain.name:
-            (why, remedy) = ("there is no such name (NXDOMAIN)", "'regdns list' shows what is registered")
+            (why, remedy) = ("the name does not exist (NXDOMAIN)", "run 'regdns list' to see what is registered")
         case RCODE.refused.name:
-            (why, remedy) = ("the server refuses (REFUSED)", "see --forward and --allow-recursion of the server")
+            (why, remedy) = ("the query was refused (REFUSED)", "check the server's --forward and --allow-recursion")
         default:
-            (why, remedy) = ("the server answers \(rcode)", "look into the server's log")
+            (why, remedy) = ("the server responded with \(rcode)", "add --explain, or check the server's log")
         }
         throw UserError(.refused, what: "\(question.name) \(question.type)", why: why, remedy: remedy)
     }

@@ -5,16 +5,18 @@ import RegistryStore
 /// `regdns members`: who is in the cluster of a server.
 struct MembersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "members", abstract: "Show the members of the server's cluster.",
-        discussion: """
-            RTT is what the last ping from the server took. READY is what the member says of itself. A member that is \
-            suspect does not answer, and is dead unless it says otherwise soon.
-            """)
+        commandName: "members", abstract: "List the members of the cluster.",
+        discussion: CommandHelp.discussion(
+            """
+            RTT is the round-trip time of the server's last probe of the member. READY is the readiness that the \
+            member reports. A suspect member has stopped responding, and is declared dead unless it responds soon.
+            """,
+            examples: "regdns members --server http://10.0.0.2:8080"))
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        let members = try await client.api().members()
+        let members = try await client.nodeAPI(command: "members").members()
         switch client.format {
         case .table: StandardStreams.print(MemberReport.table(members).text(on: .standardOutput))
         case .json: StandardStreams.print(JSONValue.array(members).line)
@@ -69,5 +71,16 @@ enum FigureText {
         let hundredths = Int(number * 100 + 0.5)
         let rest = hundredths % 100
         return "\(hundredths / 100).\(rest < 10 ? "0" : "")\(rest)"
+    }
+
+    /// Rounds to about three digits and at most three decimals, without trailing zeros: 1234, 12.3, 1.23, 0.012.
+    static func rounded(_ number: Double) -> String? {
+        guard (0...1e15).contains(number) else { return nil }
+        let scale: Int64 = number >= 100 ? 1 : number >= 10 ? 10 : number >= 1 ? 100 : 1000
+        let scaled = Int64(number * Double(scale) + 0.5)
+        if scaled == 0, number > 0 { return "<0.001" }
+        var decimals = String(scaled % scale + scale).dropFirst()
+        while decimals.last == "0" { decimals.removeLast() }
+        return "\(scaled / scale)" + (decimals.isEmpty ? "" : ".\(decimals)")
     }
 }

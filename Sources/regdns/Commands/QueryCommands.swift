@@ -5,16 +5,23 @@ import RegistryStore
 /// `regdns get`: the instances of a service.
 struct GetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "get", abstract: "Show the instances of a service; exit status 1 when there are none.")
+        commandName: "get", abstract: "Show the instances of a service.",
+        discussion: CommandHelp.discussion(
+            """
+            Exits with status 1 if no instance matches.
+            """,
+            examples: "regdns get web", "regdns get web --tag v2 --status UP"))
 
     @Argument(help: ArgumentHelp("Name of the service.", valueName: "SERVICE"))
     var service: String
 
-    @Option(name: .customLong("tag"), help: ArgumentHelp("Only with this tag; repeat it for more.", valueName: "TAG"))
+    @Option(
+        name: .customLong("tag"),
+        help: ArgumentHelp("Show only instances with this tag. Can be repeated.", valueName: "TAG"))
     var tags: [String] = []
 
     @Option(
-        help: ArgumentHelp("Only with this status (default: ALL).", valueName: "STATUS"),
+        help: ArgumentHelp("Show only instances with this status (default: ALL).", valueName: "STATUS"),
         completion: .list(["ALL", "UP", "STARTING", "OUT_OF_SERVICE"]))
     var status: String?
 
@@ -36,24 +43,31 @@ struct GetCommand: AsyncParsableCommand {
             let all = try await api.instances(service: service)
             if !all.isEmpty {
                 return UserError(
-                    .refused, what: service, why: "has no instance that matches",
-                    remedy: "'regdns get \(service)' shows \(all.count == 1 ? "the one" : "all \(all.count)")")
+                    .refused, what: service, why: "has no matching instances",
+                    remedy:
+                        "run 'regdns get \(service)' to see \(all.count == 1 ? "its only instance" : "all \(all.count)")"
+                )
             }
         }
         let names = Set(try await api.instances().map(\.service))
         return UserError(
-            .refused, what: service, why: "has no instance",
-            remedy: EditDistance.meant(service, among: names) + "'regdns list' shows what is registered")
+            .refused, what: service, why: "has no instances",
+            remedy: EditDistance.meant(service, among: names) + "run 'regdns list' to see what is registered")
     }
 }
 
 /// `regdns list`: all services, or all instances.
 struct ListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "Show all services with their tags and counts.",
-        discussion: "NAME is where the DNS answers with the instances that are UP.")
+        commandName: "list", abstract: "List services with their tags and instance counts.",
+        discussion: CommandHelp.discussion(
+            """
+            NAME is the DNS name that resolves to the instances that are UP.
+            """,
+            examples: "regdns list", "regdns list --instances",
+            "regdns list --token-file operator.token --namespace team"))
 
-    @Flag(help: "Show every instance.") var instances = false
+    @Flag(help: "List instances instead of services.") var instances = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
@@ -65,7 +79,7 @@ struct ListCommand: AsyncParsableCommand {
             ServiceReport.print(ServiceReport.services(of: all), client.format)
         }
         if all.isEmpty, client.format == .table {
-            StandardStreams.complain("regdns: nothing is registered yet; 'regdns add SERVICE HOST:PORT' does that")
+            StandardStreams.complain("regdns: no services are registered; add one with 'regdns add SERVICE HOST:PORT'")
         }
     }
 }
@@ -73,9 +87,11 @@ struct ListCommand: AsyncParsableCommand {
 /// `regdns delete`: deregisters one instance, or all of a service.
 struct DeleteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Deregister an instance, or all instances of a service.")
+        commandName: "delete", abstract: "Deregister one instance or a whole service.",
+        discussion: CommandHelp.discussion(
+            examples: "regdns delete web/web-1", "regdns delete web"))
 
-    @Argument(help: ArgumentHelp("The service, or the service and an id.", valueName: "SERVICE[/ID]"))
+    @Argument(help: ArgumentHelp("A service name, optionally followed by an instance ID.", valueName: "SERVICE[/ID]"))
     var target: String
 
     @OptionGroup(title: "Server") var client: ClientOptions
@@ -86,7 +102,8 @@ struct DeleteCommand: AsyncParsableCommand {
         let service = parts.first ?? ""
         guard !service.isEmpty, parts.count == 1 || !parts[1].isEmpty else {
             throw UserError(
-                what: PlainText.quoted(target), why: "names no service", remedy: "write SERVICE or SERVICE/ID")
+                what: PlainText.quoted(target), why: "is not a service or instance", remedy: "use SERVICE or SERVICE/ID"
+            )
         }
         var doomed = try await api.instances(service: service)
         let ids = doomed.map(\.id)
@@ -101,19 +118,24 @@ struct DeleteCommand: AsyncParsableCommand {
         let meant = parts.count == 2 ? EditDistance.meant(parts[1], among: ids) { "\(service)/\($0)" } : ""
         throw UserError(
             .refused, what: target, why: "is not registered",
-            remedy: meant + "'regdns list --instances' shows what is")
+            remedy: meant + "run 'regdns list --instances' to see what is registered")
     }
 }
 
 /// `regdns status`: the server's account of itself.
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "status", abstract: "Show health, counts, and what is degraded; exit status 1 when not ready.")
+        commandName: "status", abstract: "Show a node's health, configuration and counts.",
+        discussion: CommandHelp.discussion(
+            """
+            Exits with status 1 if the node is not ready.
+            """,
+            examples: "regdns status", "regdns status --output json"))
 
     @OptionGroup(title: "Server") var client: ClientOptions
 
     func run() async throws {
-        let api = try client.api()
+        let api = try client.nodeAPI(command: "status")
         let status = try await api.status()
         let screen = Screen.standardOutput
         switch client.format {
@@ -126,7 +148,7 @@ struct StatusCommand: AsyncParsableCommand {
         let reasons = status.member("not_ready")?.arrayValue?.compactMap(\.stringValue) ?? []
         throw UserError(
             .refused, what: "server \(api.http.server)",
-            why: "is not ready: " + (reasons.isEmpty ? "it does not say why" : reasons.joined(separator: ", ")),
-            remedy: "wait, or look into its log")
+            why: "is not ready: " + (reasons.isEmpty ? "no reason given" : reasons.joined(separator: ", ")),
+            remedy: "wait, or check the server's log")
     }
 }

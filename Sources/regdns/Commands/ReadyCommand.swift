@@ -7,10 +7,15 @@ import NIOHTTP1
 /// `regdns ready`: whether a server should get traffic. Container images have it as their health check.
 struct ReadyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ready", abstract: "Wait for the server to be ready; exit status 1 when it is not.",
-        discussion: "In a container that runs a server it finds that one without --server.")
+        commandName: "ready", abstract: "Check whether a node is ready, or wait until it is.",
+        discussion: CommandHelp.discussion(
+            """
+            Exits with status 0 if the node is ready, 1 if it is not, and 3 if it is unreachable. In a container \
+            whose first process is the server, --server is not needed.
+            """,
+            examples: "regdns ready --wait 30s", "regdns ready --server https://10.0.0.2:8080 --cacert ca.pem"))
 
-    @Option(help: ArgumentHelp("How long to wait (default: 0s, it is asked once).", valueName: "DURATION"))
+    @Option(help: ArgumentHelp("How long to keep trying (default: 0s, which checks once).", valueName: "DURATION"))
     var wait: String?
 
     @OptionGroup(title: "Server") var client: ClientOptions
@@ -20,17 +25,18 @@ struct ReadyCommand: AsyncParsableCommand {
     func run() async throws {
         guard let patience = DurationText.parse(wait ?? "0s") else {
             throw UserError(
-                what: "--wait", why: "\(PlainText.quoted(wait ?? "")) is no duration", remedy: "write one like 30s")
+                what: "--wait", why: "\(PlainText.quoted(wait ?? "")) is not a valid duration",
+                remedy: "use a value such as 30s")
         }
         var client = client
         if client.servers.isEmpty, ProcessFacts.environment[ClientVariables.server, default: ""].isEmpty {
             switch try OwnServer.find() {
             case .at(let url): client.servers = [url]
-            case OwnServer.none?: return StandardStreams.print("no server runs here")
+            case OwnServer.none?: return StandardStreams.print("no server runs in this container")
             case nil: break
             }
         }
-        let api = try client.api()
+        let api = try client.nodeAPI(command: "ready")
         let end = ContinuousClock.now + patience
         while true {
             do throws(UserError) {
@@ -50,10 +56,14 @@ extension APIClient {
         let reply = try await http.send(.GET, "/readyz")
         let answer = try? JSONValue.parse(reply.body)
         if reply.status == 200, let answer, answer.member("ready")?.boolValue == true { return answer }
+        // Any other response comes from a TLS listener, a proxy or another program, and says nothing about readiness.
+        guard reply.status == 503 || answer?.member("ready") != nil else {
+            throw unexpected(try accepted(reply), "is not a readiness report")
+        }
         let reasons = answer?.member("reasons")?.arrayValue?.compactMap(\.stringValue) ?? []
         throw UserError(
             .refused, what: "server \(http.server)",
             why: "is not ready: " + (reasons.isEmpty ? "status \(reply.status)" : reasons.joined(separator: ", ")),
-            remedy: "wait, or look into its log")
+            remedy: "wait, or check the server's log")
     }
 }

@@ -13,20 +13,20 @@ struct RegistratorProgram {
     private typealias Flag = GoFlags.Flag
 
     private static let flags = [
-        Flag(name: "ip", meaning: "address of published ports"),
-        Flag(name: "internal", meaning: "register the ports inside the containers", isSwitch: true),
-        Flag(name: "explicit", meaning: "only what has a name by SERVICE_NAME", isSwitch: true),
-        Flag(name: "useIpFromLabel", meaning: "label that holds the address"),
-        Flag(name: "tags", meaning: "tags for all services, templates like {{.Name}} included"),
-        Flag(name: "ttl", meaning: "seconds that registrations live without being refreshed (default: 0, for ever)"),
-        Flag(name: "ttl-refresh", meaning: "seconds between two refreshes"),
-        Flag(name: "resync", meaning: "seconds after which everything is registered again (default: 0, never)"),
-        Flag(name: "cleanup", meaning: "remove what earlier runs left of containers that are gone", isSwitch: true),
-        Flag(name: "deregister", meaning: "always, or on-success: what has failed stays (default: always)"),
+        Flag(name: "ip", meaning: "IP address to register for published ports"),
+        Flag(name: "internal", meaning: "Register container ports instead of published ports", isSwitch: true),
+        Flag(name: "explicit", meaning: "Register only containers that set SERVICE_NAME", isSwitch: true),
+        Flag(name: "useIpFromLabel", meaning: "Container label that holds the address to register"),
+        Flag(name: "tags", meaning: "Tags for all services. Can use templates such as {{.Name}}"),
+        Flag(name: "ttl", meaning: "Seconds until a registration expires without a refresh (default: 0, never)"),
+        Flag(name: "ttl-refresh", meaning: "Seconds between refreshes"),
+        Flag(name: "resync", meaning: "Seconds between full resynchronizations (default: 0, never)"),
+        Flag(name: "cleanup", meaning: "Remove registrations of containers that no longer exist", isSwitch: true),
+        Flag(name: "deregister", meaning: "'always' (default), or 'on-success' to keep failed containers registered"),
         Flag(
             name: "retry-attempts",
-            meaning: "how often the registry is tried again at the start (default: -1, for ever)"),
-        Flag(name: "retry-interval", meaning: "milliseconds between two attempts (default: 2000)"),
+            meaning: "Connection retries at startup (default: -1, unlimited)"),
+        Flag(name: "retry-interval", meaning: "Milliseconds between retries (default: 2000)"),
     ]
 
     private static let version = Flag(name: "version", meaning: "", isSwitch: true)
@@ -76,10 +76,12 @@ struct RegistratorProgram {
     private init(_ line: GoFlags, environment: [String: String]) throws(UserError) {
         self.environment = environment
         guard let registry = line.rest.first, line.rest.count == 1 else {
-            let why = line.rest.isEmpty ? "names no registry" : "has \(line.rest.count) words behind its flags"
+            let why =
+                line.rest.isEmpty
+                ? "the registry URL is missing" : "expected 1 argument after the flags, got \(line.rest.count)"
             throw UserError(
                 what: Self.name, why: why,
-                remedy: "write '\(Self.name) [flags] REGISTRY', with a registry like \(TargetAddress.forms[0])")
+                remedy: "use '\(Self.name) [FLAGS] REGISTRY' with a URL such as \(TargetAddress.forms[0])")
         }
         do throws(TargetAddress.Problem) {
             address = try TargetAddress(registry)
@@ -91,8 +93,8 @@ struct RegistratorProgram {
         guard (ttl == 0) == (refresh == 0), ttl == 0 || ttl > refresh else {
             throw UserError(
                 what: "-ttl \(ttl) and -ttl-refresh \(refresh)",
-                why: "registrations would end before they are refreshed",
-                remedy: "write both, -ttl the longer one, or none")
+                why: "registrations would expire before they are refreshed",
+                remedy: "set both, with -ttl greater than -ttl-refresh, or set neither")
         }
         let resync = try Self.number("resync", line) ?? 0
         let attempts = try Self.number("retry-attempts", line, from: -1) ?? -1
@@ -108,8 +110,8 @@ struct RegistratorProgram {
         guard let text = line.text(name) else { return nil }
         guard let number = Int(text), (least...Int(Int32.max)).contains(number) else {
             throw UserError(
-                what: "-\(name)", why: "\(PlainText.quoted(text)) is no whole number from \(least) on",
-                remedy: "write one like 30")
+                what: "-\(name)", why: "\(PlainText.quoted(text)) is not an integer of at least \(least)",
+                remedy: "use a value such as 30")
         }
         return number
     }
@@ -127,7 +129,8 @@ struct RegistratorProgram {
             let values = try SettingValues(flags: given, environment: own)
             guard var choice = try DockerChoice(values, hostName: ProcessFacts.hostName) else {
                 throw UserError(
-                    what: "DOCKER_HOST", why: "names no engine", remedy: "write one like unix:///var/run/docker.sock")
+                    what: "DOCKER_HOST", why: "does not select an engine",
+                    remedy: "use an address such as unix:///var/run/docker.sock")
             }
             choice.containers.flagStart = "-"
             return choice
@@ -164,7 +167,7 @@ struct RegistratorProgram {
         do {
             try await Interruption.run {
                 try await greet(target, logger)
-                logger.info("writes the containers of \(docker.origin) to \(address.origin)")
+                logger.info("registering containers from \(docker.origin) in \(address.origin)")
                 // Consul runs checks itself; a regdns is told what they say.
                 let checks =
                     target.knowsOutOfService ? ContainerChecks(hearsBeats: false, wasWell: { _ in false }) : nil
@@ -174,7 +177,7 @@ struct RegistratorProgram {
         } catch let error as UserError {
             throw error
         } catch {
-            throw UserError(what: Self.name, why: "\(error)", remedy: "start it again")
+            throw UserError(what: Self.name, why: "\(error)", remedy: "restart the program")
         }
     }
 
@@ -198,14 +201,14 @@ struct RegistratorProgram {
                 return try await target.greet()
             } catch {
                 failures += 1
-                let advice = address.settingOfRegdns.map { "'regdns serve \($0)' listens there" }
+                let advice = address.settingOfRegdns.map { "start regdns there with 'regdns serve \($0)'" }
                 if let attempts, failures > attempts {
                     throw UserError(
                         .unreachable, what: "registry", why: error.reason,
-                        remedy: advice ?? "see that it runs, or name another one")
+                        remedy: advice ?? "check that the registry is running and that its URL is correct")
                 }
                 if failures == 1 {
-                    logger.error("\(error.reason); it is tried again\(advice.map { "; " + $0 } ?? "")")
+                    logger.error("\(error.reason); retrying\(advice.map { "; " + $0 } ?? "")")
                 }
                 try await Task.sleep(for: interval)
             }
@@ -213,19 +216,19 @@ struct RegistratorProgram {
     }
 
     private static var help: String {
-        """
-        \(name) [flags] REGISTRY: regdns in the place of Registrator.
-
-        Registers the containers of the Docker engine in DOCKER_HOST (default: /tmp/docker.sock where that is there,
-        else /var/run/docker.sock) at a registry:
-
-          \(TargetAddress.forms.joined(separator: "\n  "))
-
-        \(GoFlags.help(flags))
-
-        Variables like REGDNS_CATALOG_DOCKER_HOSTNAME set what has no flag here; 'regdns serve --help' has them.
-        A regdns needs no registrator: 'regdns serve --catalog-docker' follows the engine itself.
-        """
+        CommandHelp.page(
+            "\(name) [FLAGS] REGISTRY",
+            CommandHelp.wrap(
+                "Runs regdns as a replacement for Registrator: registers the containers of the Docker engine at "
+                    + "DOCKER_HOST (default: /tmp/docker.sock if it exists, otherwise /var/run/docker.sock). REGISTRY "
+                    + "is one of:"),
+            TargetAddress.forms.map { "  " + $0 }.joined(separator: "\n"),
+            GoFlags.help(flags),
+            CommandHelp.wrap(
+                "Use REGDNS_CATALOG_DOCKER_* environment variables for any other setting; see 'regdns serve "
+                    + "--help'. A regdns server does not need Registrator, because 'regdns serve --catalog-docker' "
+                    + "watches the engine directly."),
+            example: "\(name) -ttl 30 -ttl-refresh 10 consul://10.0.0.5:8500")
     }
 }
 

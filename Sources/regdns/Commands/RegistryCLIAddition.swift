@@ -4,15 +4,16 @@ import RegistryStore
 /// `registry-cli add CONFIG IMAGE SERVICE`.
 struct RegistryCLIAddition {
     static let flags = [
-        GoFlags.Flag(name: "dir", meaning: "the folder with the files that CONFIG names (default: .)"),
-        GoFlags.Flag(name: "custom-proxy", meaning: "a program that runs beside the service; without it there is none"),
-        GoFlags.Flag(name: "proxy-cmd", meaning: "runs that program; its configuration is in conf.json"),
-        GoFlags.Flag(name: "proxy-version", meaning: "not used: no proxy is built here"),
-        GoFlags.Flag(name: "no-add", meaning: "build the image, and nothing else", isSwitch: true),
-        GoFlags.Flag(name: "use-existing-image", meaning: "pull the image in place of building it", isSwitch: true),
+        GoFlags.Flag(name: "dir", meaning: "Directory with the files that CONFIG copies (default: .)"),
+        GoFlags.Flag(name: "custom-proxy", meaning: "Proxy program to run next to the service (default: no proxy)"),
+        GoFlags.Flag(name: "proxy-cmd", meaning: "Command that starts the proxy, whose configuration is in conf.json"),
+        GoFlags.Flag(name: "proxy-version", meaning: "Ignored, because regdns does not build a proxy"),
+        GoFlags.Flag(
+            name: "no-add", meaning: "Only build or pull the image; do not push or register it", isSwitch: true),
+        GoFlags.Flag(name: "use-existing-image", meaning: "Pull the image instead of building it", isSwitch: true),
         GoFlags.Flag(
             name: "content-id",
-            meaning: "the content hash; with -use-existing-image the engine of DOCKER_HOST is asked and nobody else"),
+            meaning: "Content hash to register. With -use-existing-image, the image is pulled only if it is missing"),
     ]
 
     private let image: ServiceImage
@@ -48,16 +49,17 @@ struct RegistryCLIAddition {
     /// Nil when nothing is to be registered.
     private func hashes() async throws(UserError) -> ServiceImage.Hashes? {
         if isExisting {
-            guard let contentID else {
-                let hashes = try await image.pull()
-                return isBuiltOnly ? nil : hashes
+            let hashes: ServiceImage.Hashes
+            if let contentID {
+                hashes = try await image.existing(contentID: contentID)
+            } else {
+                hashes = try await image.pull()
             }
-            let record = try ImageRecord(image.name, try await DockerEngine().inspect(image.name))
-            return ServiceImage.Hashes(content: contentID, docker: try record.pushed(as: image.name))
+            return isBuiltOnly ? nil : hashes
         }
         if image.proxy == nil {
-            let unused = idle.isEmpty ? "" : "; " + idle.joined(separator: " and ") + " without effect"
-            image.tell("Building without a proxy: the service runs alone, -custom-proxy adds one\(unused)")
+            let unused = idle.isEmpty ? "" : "; ignoring " + idle.joined(separator: " and ")
+            image.tell("Building without a proxy (use -custom-proxy to add one)\(unused)")
         }
         try await image.build()
         return isBuiltOnly ? nil : try await image.push(contentID: contentID)

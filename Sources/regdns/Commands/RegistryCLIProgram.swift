@@ -8,9 +8,9 @@ enum RegistryCLIProgram {
     private static let flags = [
         GoFlags.Flag(
             name: "bootstrap",
-            meaning: "/ip4/HOST/tcp/PORT, the HTTP port of a regdns, or its URL; repeated, or P2P_BOOTSTRAPS",
+            meaning: "Server as /ip4/HOST/tcp/HTTP_PORT or a URL. Can be repeated, or set in P2P_BOOTSTRAPS",
             isList: true),
-        GoFlags.Flag(name: "psk", meaning: "not used: servers that ask who calls take the token in REGDNS_TOKEN"),
+        GoFlags.Flag(name: "psk", meaning: "Ignored. Set REGDNS_TOKEN if the server requires authentication"),
     ]
 
     enum Verb: String, CaseIterable {
@@ -18,10 +18,10 @@ enum RegistryCLIProgram {
 
         fileprivate var meaning: String {
             switch self {
-            case .add: "build the image of a service, push it, and say what the service is"
-            case .get: "show what a service is"
-            case .list: "show what all services are"
-            case .delete: "forget what a service is"
+            case .add: "Build and push a service's image, and store its definition"
+            case .get: "Show the definition of a service"
+            case .list: "List all service definitions"
+            case .delete: "Delete the definition of a service"
             }
         }
 
@@ -30,6 +30,14 @@ enum RegistryCLIProgram {
             case .add: "[FLAGS] CONFIG IMAGE SERVICE"
             case .get, .delete: "SERVICE"
             case .list: ""
+            }
+        }
+
+        fileprivate var example: String {
+            switch self {
+            case .add: "add service-conf.json example/web:1.0 web:1.0"
+            case .get, .delete: "\(rawValue) web:1.0"
+            case .list: "list"
             }
         }
 
@@ -44,12 +52,12 @@ enum RegistryCLIProgram {
         }
         guard let word = line.rest.first else {
             throw UserError(
-                .refused, what: name, why: "is not told what to do", remedy: "'\(name) --help' lists its commands")
+                .refused, what: name, why: "the command is missing", remedy: "see '\(name) --help'")
         }
         guard let verb = Verb(rawValue: word) else {
             throw UserError(
-                .refused, what: name, why: "\(PlainText.quoted(word)) is no command",
-                remedy: "'\(name) --help' lists them")
+                .refused, what: name, why: "\(PlainText.quoted(word)) is not a valid command",
+                remedy: "see '\(name) --help'")
         }
         let own = try GoFlags(line.rest.dropFirst(), of: "\(name) \(verb.rawValue)", flags: verb.flags)
         if own.asksForHelp {
@@ -60,8 +68,8 @@ enum RegistryCLIProgram {
         guard own.rest.count == count else {
             throw UserError(
                 what: "\(name) \(verb.rawValue)",
-                why: "expected \(count) argument\(count == 1 ? "" : "s") behind the flags, got \(own.rest.count)",
-                remedy: "write '\(name) \(verb.rawValue) \(verb.usage)'")
+                why: "expected \(count) argument\(count == 1 ? "" : "s") after the flags, got \(own.rest.count)",
+                remedy: "use '\(name) \(verb.rawValue) \(verb.usage)'")
         }
         let api = try APIClient(
             servers: servers(line), token: ProcessFacts.environment[ClientVariables.token], certificates: .ofClient())
@@ -71,7 +79,7 @@ enum RegistryCLIProgram {
         } catch  where error.status == .unreachable && error.what.hasPrefix("server") {
             throw UserError(
                 error.status, what: error.what, why: error.why,
-                remedy: "start one with 'regdns serve', or name it with -bootstrap")
+                remedy: "start a server with 'regdns serve', or select another with -bootstrap")
         }
     }
 
@@ -82,7 +90,8 @@ enum RegistryCLIProgram {
         case .get:
             guard let definition = try await definition(of: service, api) else {
                 throw UserError(
-                    .refused, what: service, why: "is not in the registry", remedy: "'\(name) list' shows what is")
+                    .refused, what: service, why: "is not in the registry",
+                    remedy: "run '\(name) list' to see all services")
             }
             respond(ServiceInfo(definition).description)
         case .list:
@@ -104,8 +113,8 @@ enum RegistryCLIProgram {
             return try JSONValue.parse(text)
         } catch {
             throw UserError(
-                .refused, what: service, why: "has a definition that cannot be read \(error)",
-                remedy: "'regdns describe' shows it, 'regdns define' mends it")
+                .refused, what: service, why: "has an invalid definition \(error)",
+                remedy: "inspect it with 'regdns describe' and replace it with 'regdns define'")
         }
     }
 
@@ -121,16 +130,16 @@ enum RegistryCLIProgram {
         let (texts, place) = Multiaddress.bootstraps(line)
         guard !texts.isEmpty else {
             throw UserError(
-                .refused, what: "-bootstrap", why: "names no server, and neither does P2P_BOOTSTRAPS",
-                remedy: "write the HTTP port of a regdns, like /ip4/127.0.0.1/tcp/8080")
+                .refused, what: "-bootstrap", why: "is required unless P2P_BOOTSTRAPS is set",
+                remedy: "use the HTTP port of a regdns server, such as /ip4/127.0.0.1/tcp/8080")
         }
         var servers: [ServerURL] = []
         for text in texts {
             let url = Multiaddress(text).map { "http://" + $0.hostPort } ?? (text.contains("://") ? text : nil)
             guard let url else {
                 throw UserError(
-                    .refused, what: place, why: "\(PlainText.quoted(text)) is no address of a server",
-                    remedy: "write the HTTP port of a regdns, like /ip4/127.0.0.1/tcp/8080")
+                    .refused, what: place, why: "\(PlainText.quoted(text)) is not a valid server address",
+                    remedy: "use the HTTP port of a regdns server, such as /ip4/127.0.0.1/tcp/8080")
             }
             servers.append(try ServerURL(url))
         }
@@ -140,19 +149,21 @@ enum RegistryCLIProgram {
     // MARK: Help
 
     private static var help: String {
-        """
-        \(name) [FLAGS] COMMAND: regdns in the place of PhysarumSM's registry-cli.
-
-        \(GoFlags.help(flags))
-
-        \(GoFlags.help(Verb.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""))
-
-        '\(name) COMMAND --help' says more of one.
-        """
+        CommandHelp.page(
+            "\(name) [FLAGS] COMMAND",
+            CommandHelp.wrap(
+                "Runs regdns as a replacement for PhysarumSM's registry-cli."),
+            "Commands:\n"
+                + GoFlags.help(Verb.allCases.map { GoFlags.Flag(name: $0.rawValue, meaning: $0.meaning) }, dashes: ""),
+            "Flags:\n" + GoFlags.help(flags),
+            CommandHelp.wrap(
+                "See '\(name) COMMAND --help' for details."),
+            example: "\(name) -bootstrap /ip4/127.0.0.1/tcp/8080 list")
     }
 
     private static func help(_ verb: Verb) -> String {
-        let flags = verb.flags.isEmpty ? "" : "\n\n" + GoFlags.help(verb.flags)
-        return "\(name) \(verb.rawValue) \(verb.usage): \(verb.meaning)" + flags
+        CommandHelp.page(
+            PlainText.trimmed("\(name) \(verb.rawValue) \(verb.usage)", \.isWhitespace),
+            CommandHelp.wrap(verb.meaning + "."), GoFlags.help(verb.flags), example: "\(name) \(verb.example)")
     }
 }

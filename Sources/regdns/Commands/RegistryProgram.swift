@@ -15,8 +15,8 @@ struct RegistryProgram {
     private typealias Flag = GoFlags.Flag
 
     private static let flags = [
-        Flag(name: "address", meaning: "HOST:PORT of a Consul (default: 127.0.0.1:8500, or this program itself)"),
-        Flag(name: "datacenter", meaning: "its datacenter (default: dc1)"),
+        Flag(name: "address", meaning: "HOST:PORT of the Consul agent (default: 127.0.0.1:8500)"),
+        Flag(name: "datacenter", meaning: "Consul datacenter (default: dc1)"),
     ]
 
     private static let (usualHost, usualPort) = ("127.0.0.1", 8_500)
@@ -52,7 +52,7 @@ struct RegistryProgram {
             return nil
         }
         guard await hasUsualConsul() else {
-            StandardStreams.print("registry: nobody listens at \(usualPlace), so regdns is the Consul there")
+            StandardStreams.print("registry: nothing listens on \(usualPlace), so regdns serves the Consul API there")
             ProcessFacts.addVariables(
                 ["REGDNS_HTTP": usualPlace, "REGDNS_CONSUL_DATACENTER": wish.datacenter, "REGDNS_ETCD": "off"],
                 winning: false)
@@ -69,15 +69,15 @@ struct RegistryProgram {
     private static func read(_ line: GoFlags) throws(UserError) -> Wish {
         if let word = line.rest.first {
             throw UserError(
-                what: "command line", why: "\(PlainText.quoted(word)) is no flag of \(name)",
-                remedy: "'\(name) --help' lists them")
+                what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
+                remedy: "see '\(name) --help'")
         }
         var wish = Wish()
         if let text = line.text("address") {
             guard !text.isEmpty, !text.contains("/"), let address = try? TargetAddress("consul://" + text) else {
                 throw UserError(
-                    what: "-address", why: "\(PlainText.quoted(text)) is not where a Consul listens",
-                    remedy: "write HOST:PORT like \(usualPlace)")
+                    what: "-address", why: "\(PlainText.quoted(text)) is not a valid Consul address",
+                    remedy: "use HOST:PORT, such as \(usualPlace)")
             }
             wish.address = address.origin
         }
@@ -120,30 +120,30 @@ struct RegistryProgram {
         let own = ProcessFacts.environment.filter { $0.key.hasPrefix(SSDPSettings.interfaces.spec.environmentName) }
         guard let ssdp = try SSDPChoice(SettingValues(flags: [:], environment: own)) else {
             throw UserError(
-                what: SSDPSettings.interfaces.spec.environmentName, why: "names no interface",
-                remedy: "write one like eth0, or leave it out")
+                what: SSDPSettings.interfaces.spec.environmentName, why: "selects no interface",
+                remedy: "set it to an interface such as eth0, or unset it")
         }
         let source = SSDPCatalog(ssdp, try SSDPList(file: ssdp.urns, registry: nil), clock: .system)
         let target = DeviceTarget(ConsulTarget(TargetServer(origin)), datacenter: datacenter)
-        StandardStreams.print("registry: writes devices to the Consul at \(origin)")
+        StandardStreams.print("registry: registering devices in Consul at \(origin)")
         do {
             try await Interruption.run { await Publisher(source, to: target, .init(), logger: logger).run() }
         } catch {
-            throw UserError(what: name, why: "\(error)", remedy: "start it again")
+            throw UserError(what: name, why: "\(error)", remedy: "restart the program")
         }
     }
 
     private static var help: String {
-        """
-        \(name) [flags]: regdns in the place of RackHD's registry.
-
-        Finds devices by SSDP, as registry.json says (in /etc/infranm.d, beside the program, in $GOPATH/bin or $HOME),
-        else as RackHD's own list does, and writes them to a Consul. Without -address, and with nobody at
-        \(usualPlace), it is the Consul there itself.
-
-        \(GoFlags.help(flags))
-
-        REGDNS_CATALOG_SSDP names the interfaces (default: all); 'regdns serve --help' explains it.
-        """
+        CommandHelp.page(
+            "\(name) [FLAGS]",
+            CommandHelp.wrap(
+                "Runs regdns as a replacement for RackHD's registry: discovers devices with SSDP and registers "
+                    + "them in Consul. The device types come from registry.json (in /etc/infranm.d, next to the "
+                    + "program, in $GOPATH/bin or in $HOME), or from RackHD's default list. If -address is not set and "
+                    + "nothing listens on \(usualPlace), regdns serves the Consul API there."),
+            GoFlags.help(flags),
+            CommandHelp.wrap(
+                "REGDNS_CATALOG_SSDP selects the network interfaces (default: all). See 'regdns serve --help'."),
+            example: "\(name) -address 10.0.0.5:8500")
     }
 }

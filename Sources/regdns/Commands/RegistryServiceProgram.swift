@@ -12,11 +12,12 @@ enum RegistryServiceProgram {
     private static let flags = [
         Flag(
             name: "bootstrap",
-            meaning: "--join: /ip4/HOST/tcp/PORT, the gossip port of another node; repeated, or P2P_BOOTSTRAPS",
+            meaning:
+                "--join: /ip4/HOST/tcp/PORT, the gossip port of another node. Can be repeated, or set in P2P_BOOTSTRAPS",
             isList: true),
-        Flag(name: "psk", meaning: "the passphrase in --passphrase-file; or P2P_PSK"),
-        Flag(name: "new-etcd-cluster", meaning: "--join-timeout 0s: does not wait for other nodes", isSwitch: true),
-        Flag(name: "local", meaning: "no gossip at all", isSwitch: true),
+        Flag(name: "psk", meaning: "the passphrase in --passphrase-file. Can be set in P2P_PSK"),
+        Flag(name: "new-etcd-cluster", meaning: "--join-timeout 0s: do not wait for other nodes", isSwitch: true),
+        Flag(name: "local", meaning: "disable gossip", isSwitch: true),
         Flag(name: "etcd-ip", meaning: "the address in --etcd (default: 127.0.0.1)"),
         Flag(name: "etcd-client-port", meaning: "the port in --etcd (default: 2379)"),
         Flag(name: "prom-listen-addr", meaning: "--metrics (default: :9102)"),
@@ -24,9 +25,9 @@ enum RegistryServiceProgram {
 
     /// Those of libp2p's identity and of etcd's own cluster.
     private static let idle = [
-        Flag(name: "keyfile", meaning: "not used"), Flag(name: "algo", meaning: "not used"),
-        Flag(name: "bits", meaning: "not used"), Flag(name: "ephemeral", meaning: "not used", isSwitch: true),
-        Flag(name: "etcd-peer-port", meaning: "not used"),
+        Flag(name: "keyfile", meaning: "ignored"), Flag(name: "algo", meaning: "ignored"),
+        Flag(name: "bits", meaning: "ignored"), Flag(name: "ephemeral", meaning: "ignored", isSwitch: true),
+        Flag(name: "etcd-peer-port", meaning: "ignored"),
     ]
 
     /// What a command line asks of `regdns serve`.
@@ -61,8 +62,8 @@ enum RegistryServiceProgram {
     private static func read(_ line: GoFlags) throws(UserError) -> Wish {
         if let word = line.rest.first {
             throw UserError(
-                what: "command line", why: "\(PlainText.quoted(word)) is no flag of \(name)",
-                remedy: "'\(name) --help' lists them")
+                what: "command line", why: "\(PlainText.quoted(word)) is not a flag of \(name)",
+                remedy: "see '\(name) --help'")
         }
         var wish = Wish()
         wish.typed["P2P_PSK"] = line.text("psk")
@@ -75,7 +76,7 @@ enum RegistryServiceProgram {
         if !unused.isEmpty {
             wish.warning =
                 unused.joined(separator: ", ") + (unused.count == 1 ? " has" : " have")
-                + " no effect: nodes need no key of their own here, and there is no etcd beside them"
+                + " no effect: regdns needs neither a libp2p identity nor a separate etcd"
         }
         return wish
     }
@@ -93,8 +94,8 @@ enum RegistryServiceProgram {
         for text in texts {
             guard let address = Multiaddress(text) else {
                 throw UserError(
-                    what: place, why: "\(PlainText.quoted(text)) is no address of a node",
-                    remedy: "write the gossip port of another node, like /ip4/10.0.0.1/tcp/7946")
+                    what: place, why: "\(PlainText.quoted(text)) is not a valid node address",
+                    remedy: "use the gossip port of another node, such as /ip4/10.0.0.1/tcp/7946")
             }
             seeds.append(address.hostPort)
         }
@@ -104,8 +105,8 @@ enum RegistryServiceProgram {
         // A node that was told of nobody by mistake would be a cluster of its own.
         guard isNew || isTold || !seeds.isEmpty else {
             throw UserError(
-                what: "-bootstrap", why: "names no other node, and neither does P2P_BOOTSTRAPS",
-                remedy: "write one like /ip4/10.0.0.1/tcp/7946, or -new-etcd-cluster for the first node")
+                what: "-bootstrap", why: "is required unless P2P_BOOTSTRAPS is set",
+                remedy: "pass an address such as /ip4/10.0.0.1/tcp/7946, or -new-etcd-cluster on the first node")
         }
     }
 
@@ -115,8 +116,8 @@ enum RegistryServiceProgram {
         guard let endpoint = SocketEndpoint.parse(text) else {
             throw UserError(
                 what: line.text("etcd-ip") == nil ? "-etcd-client-port" : "-etcd-ip",
-                why: "\(PlainText.quoted(text)) is not an address to listen on",
-                remedy: "write an IP address, and a port like 2379")
+                why: "\(PlainText.quoted(text)) is not a valid listen address",
+                remedy: "use an IP address and a port such as 2379")
         }
         return endpoint
     }
@@ -125,22 +126,22 @@ enum RegistryServiceProgram {
     private static func metrics(_ text: String) throws(UserError) -> String {
         guard let endpoint = SocketEndpoint.parse(text.hasPrefix(":") ? "0.0.0.0" + text : text) else {
             throw UserError(
-                what: "-prom-listen-addr", why: "\(PlainText.quoted(text)) is not an address to listen on",
-                remedy: "write one like :9102 or 127.0.0.1:9102")
+                what: "-prom-listen-addr", why: "\(PlainText.quoted(text)) is not a valid listen address",
+                remedy: "use an address such as :9102 or 127.0.0.1:9102")
         }
         return endpoint.description
     }
 
     private static var help: String {
-        """
-        \(name) [flags]: regdns in the place of PhysarumSM's registry-service.
-
-        Each flag stands for a setting of 'regdns serve':
-
-        \(GoFlags.help(flags + idle))
-
-        'regdns serve --help' explains the settings. The variables of 'regdns serve' set what has no flag here, above
-        all REGDNS_HTTP, where registry-cli calls (default: 127.0.0.1:8080).
-        """
+        CommandHelp.page(
+            "\(name) [FLAGS]",
+            CommandHelp.wrap(
+                "Runs regdns as a replacement for PhysarumSM's registry-service. Each flag maps to a setting of "
+                    + "'regdns serve':"),
+            GoFlags.help(flags + idle),
+            CommandHelp.wrap(
+                "See 'regdns serve --help' for these settings. Use REGDNS_* environment variables for any other "
+                    + "setting. REGDNS_HTTP is the address that registry-cli connects to (default: 127.0.0.1:8080)."),
+            example: "\(name) -bootstrap /ip4/10.0.0.1/tcp/7946")
     }
 }

@@ -23,6 +23,11 @@ enum ReplacedProgram: String, CaseIterable {
         }
         let words = line.dropFirst()
         if let named = words.first.flatMap(Self.init) { return (named, words.dropFirst()) }
+        if words.first == "help", let named = words.dropFirst().first.flatMap(Self.init) {
+            // Only registry-cli has commands. Another program would ignore `--help` after an argument, and start.
+            let command = named == .registryCLI ? Array(words.dropFirst(2).prefix(1)) : []
+            return (named, ArraySlice(command + ["--help"]))
+        }
         return meant(by: words).map { ($0, words) }
     }
 

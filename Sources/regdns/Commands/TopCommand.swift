@@ -4,13 +4,16 @@ import JSON
 /// `regdns top`: how a server is, as it changes.
 struct TopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "top", abstract: "Watch a server: its health, questions, members, services and changes.",
-        discussion: """
-            The screen changes once a second. The keys are q to end, up and down to move through the services, left \
-            and right to order them by instances or by changes. Where there is no terminal the page is printed once.
-            """)
+        commandName: "top", abstract: "Show a live view of a node and its services.",
+        discussion: CommandHelp.discussion(
+            """
+            Shows health, query rate, latency, members, sources, services and recent changes, and refreshes once a \
+            second. Press q to quit, up or down to scroll through the services, and left or right to sort them by \
+            instances or by changes. If standard output is not a terminal, prints the page once.
+            """,
+            examples: "regdns top", "regdns top --once --token-file operator.token --namespace team"))
 
-    @Flag(help: "Print the page once.") var once = false
+    @Flag(help: "Print the page once and exit.") var once = false
 
     @OptionGroup(title: "Server") var client: ClientOptions
 

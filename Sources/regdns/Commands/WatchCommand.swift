@@ -7,11 +7,14 @@ import RegistryClient
 /// `regdns watch`: prints changes as they happen.
 struct WatchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "watch",
-        abstract: "Print changes as they happen, until interrupted.",
-        discussion: "After a break of the connection it goes on where it was.")
+        commandName: "watch", abstract: "Print registry changes until interrupted.",
+        discussion: CommandHelp.discussion(
+            """
+            If the connection is lost, the command reconnects and resumes where it stopped.
+            """,
+            examples: "regdns watch", "regdns watch web --output json"))
 
-    @Argument(help: ArgumentHelp("Only changes of this service.", valueName: "SERVICE"))
+    @Argument(help: ArgumentHelp("Show only changes to this service.", valueName: "SERVICE"))
     var service: String?
 
     @OptionGroup(title: "Server") var client: ClientOptions
@@ -34,7 +37,8 @@ enum WatchReport {
     /// The event's line; nil for events that say nothing to the user.
     static func line(_ event: ServerSentEvent, _ format: OutputFormat, now: Date = .now) -> String? {
         if event.name == "compacted" {
-            StandardStreams.complain("regdns: watch: changes were missed; 'regdns list' shows what is registered now")
+            StandardStreams.complain(
+                "regdns: watch: some changes were missed; run 'regdns list' to see the current state")
         }
         guard let json = try? JSONValue.parse(Array(event.data.utf8)) else { return nil }
         switch format {

@@ -1,3 +1,4 @@
+import FoundationEssentials
 import JSON
 import RegistryStore
 import Subprocess
@@ -9,6 +10,13 @@ enum DockerCommand {
     private static let answerMax = 16 << 20
     /// Lines that are kept to be shown when it fails.
     private static let linesMax = 100
+
+    /// Whether `docker` is on `PATH`.
+    static var isInstalled: Bool {
+        ProcessFacts.environment["PATH", default: ""].split(separator: ":").contains {
+            FileManager.default.isExecutableFile(atPath: "\($0)/docker")
+        }
+    }
 
     /// - Parameters:
     ///   - input: for its standard input.
@@ -60,7 +68,7 @@ enum DockerCommand {
 
     /// What the engine says of an image.
     static func inspect(_ image: String) async throws(UserError) -> JSONValue {
-        let (arguments, remedy) = (["image", "inspect", image], "see what docker says above")
+        let (arguments, remedy) = (["image", "inspect", image], "see docker's output above")
         do {
             let result = try await Subprocess.run(
                 .name("docker"), arguments: Arguments(arguments), output: .bytes(limit: answerMax),
@@ -77,8 +85,8 @@ enum DockerCommand {
     ) throws(UserError) {
         switch status {
         case .exited(0): break
-        case .exited(let status): throw failure(arguments, "ended with status \(status)", remedy)
-        case .signaled(let signal): throw failure(arguments, "was ended by signal \(signal)", remedy)
+        case .exited(let status): throw failure(arguments, "exited with status \(status)", remedy)
+        case .signaled(let signal): throw failure(arguments, "was killed by signal \(signal)", remedy)
         }
     }
 
@@ -87,10 +95,9 @@ enum DockerCommand {
         case let error as UserError: return error
         case let error as SubprocessError where error.code == .executableNotFound:
             return UserError(
-                .refused, what: "docker", why: "is not installed, and images are built, pushed and pulled by it",
-                remedy: "install Docker's command line, or name an image that the engine has by -use-existing-image "
-                    + "and -content-id")
-        case is JSONError: return failure(arguments, "printed no JSON", remedy)
+                .refused, what: "docker", why: "is not installed, and is needed to build, push and pull images",
+                remedy: "install the Docker CLI, or use -use-existing-image with -content-id")
+        case is JSONError: return failure(arguments, "did not print valid JSON", remedy)
         default: return failure(arguments, "cannot be run: \(error)", remedy)
         }
     }

@@ -1,5 +1,6 @@
 import HTTPClient
 import JSON
+import NIOCore
 import NIOHTTP1
 import RegistryStore
 
@@ -15,8 +16,10 @@ struct DockerEngine: Sendable {
         let speaksTLS = environment["DOCKER_TLS_VERIFY"]?.isEmpty == false
         guard !speaksTLS, let origin = Self.origin(host), !origin.isSecure else {
             throw UserError(
-                what: Self.variable, why: "\(PlainText.quoted(host)) is no engine that regdns can ask itself",
-                remedy: "leave out -content-id: the docker program is asked then")
+                what: Self.variable,
+                why:
+                    "\(PlainText.quoted(host)) needs the Docker CLI, because regdns connects only over a Unix socket or plain TCP",
+                remedy: "omit -content-id to use the Docker CLI")
         }
         self.origin = origin
     }
@@ -36,25 +39,70 @@ struct DockerEngine: Sendable {
         }
     }
 
-    /// What the engine says of an image that it has.
-    func inspect(_ image: String) async throws(UserError) -> JSONValue {
-        let agent = HTTPAgent(origin, settings: HTTPAgent.Settings(keptMax: 0))
+    /// The engine's description of an image, or nil if it does not have the image.
+    func inspect(_ image: String) async throws(UserError) -> JSONValue? {
         // Slashes are a part of the path there.
         let path = image.split(separator: "/").map { PercentEncoding.part(String($0)) }.joined(separator: "/")
         let reply: HTTPReply
         do throws(HTTPFailure) {
-            reply = try await agent.send(HTTPRequest(.GET, "/images/\(path)/json"))
+            reply = try await makeAgent().send(HTTPRequest(.GET, "/images/\(path)/json"))
         } catch {
-            throw UserError(
-                .unreachable, what: "Docker engine \(origin)", why: error.why,
-                remedy: "start it, or name another one in \(Self.variable)")
+            throw unreachable(error)
         }
-        guard reply.status == 200, let json = try? JSONValue.parse(reply.body) else {
-            let words = (try? JSONValue.parse(reply.body))?.member("message")?.stringValue
-            throw UserError(
-                .refused, what: "Docker engine \(origin)", why: words ?? "answers with status \(reply.status)",
-                remedy: "'docker pull \(image)' fetches the image")
+        if reply.status == 404 { return nil }
+        let json = try? JSONValue.parse(reply.body)
+        guard reply.status == 200, let json else {
+            throw refusal(json?.member("message")?.stringValue ?? "responded with status \(reply.status)", image)
         }
         return json
+    }
+
+    /// Pulls an image without registry credentials.
+    func pull(_ image: String) async throws(UserError) {
+        // Without a tag or digest, the engine would pull every tag of the repository.
+        let tag = ImageRecord.repository(of: image) == image ? "&tag=latest" : ""
+        var request = HTTPRequest(.POST, "/images/create?fromImage=\(PercentEncoding.part(image))\(tag)", body: [])
+        request.waits = HTTPWaits(answer: Self.pullTimeout, silence: Self.pullTimeout)
+        let status: UInt
+        // The response is a stream of JSON progress lines. If the pull fails, the last line has the reason.
+        var tail: [UInt8] = []
+        do throws(HTTPFailure) {
+            let (head, stream) = try await makeAgent().open(request)
+            status = head.status.code
+            var body = stream
+            while let chunk = try await body.next() {
+                tail = Array((tail + chunk.readableBytesView).suffix(Self.pullTailBytes))
+            }
+        } catch {
+            throw unreachable(error)
+        }
+        let lastLine = tail.split(whereSeparator: { $0 == 0x0a || $0 == 0x0d }).last ?? []
+        let last = try? JSONValue.parse(Array(lastLine))
+        if let reason = last?.member("error")?.stringValue
+            ?? last?.member("errorDetail")?.member("message")?.stringValue
+        {
+            throw refusal(reason, image)
+        }
+        guard status == 200 else {
+            throw refusal(last?.member("message")?.stringValue ?? "responded with status \(status)", image)
+        }
+    }
+
+    /// How long a pull may make no progress.
+    private static let pullTimeout: Duration = .seconds(300)
+    private static let pullTailBytes = 16 << 10
+
+    private func makeAgent() -> HTTPAgent { HTTPAgent(origin, settings: HTTPAgent.Settings(keptMax: 0)) }
+
+    private func unreachable(_ failure: HTTPFailure) -> UserError {
+        UserError(
+            .unreachable, what: "Docker engine \(origin)", why: failure.why,
+            remedy: "start it, or select another with \(Self.variable)")
+    }
+
+    func refusal(_ why: String, _ image: String) -> UserError {
+        UserError(
+            .refused, what: "Docker engine \(origin)", why: why,
+            remedy: "check the image name; for a private image, run 'docker login' and 'docker pull \(image)'")
     }
 }

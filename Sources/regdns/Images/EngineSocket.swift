@@ -23,11 +23,12 @@ struct EngineSocket {
         let asOwner = "'docker run --user \(owner)'"
         return UserError(
             what: path,
-            why: "user \(user) may not open it; \(isForGroup ? "group \(group)" : "only user \(owner)") may",
+            why: "permission denied for user \(user), because it is restricted to "
+                + (isForGroup ? "group \(group)" : "user \(owner)"),
             remedy: isForGroup
-                ? "in a container, add '--group-add \(group)' to 'docker run', or start it with \(asOwner); elsewhere "
-                    + "make this user a member of the group"
-                : "in a container, start it with \(asOwner); elsewhere run regdns as that user")
+                ? "in a container, add '--group-add \(group)' to 'docker run', or start it with \(asOwner); on a host, "
+                    + "add this user to the group"
+                : "in a container, start it with \(asOwner); on a host, run regdns as that user")
     }
 
     /// Attributes of files are numbers of several types.

@@ -13,8 +13,8 @@ struct ImageRecord: Sendable {
         let record = json.arrayValue?.first ?? json
         guard let id = record.member("Id")?.stringValue, id.hasPrefix("sha256:"), id.utf8.count == 71 else {
             throw UserError(
-                .refused, what: "image \(name)", why: "the Docker engine does not say its id",
-                remedy: "check that DOCKER_HOST names a Docker engine")
+                .refused, what: "image \(name)", why: "the Docker engine did not return its ID",
+                remedy: "check that DOCKER_HOST points to a Docker engine")
         }
         self.id = String(id.dropFirst(7))
         digests = record.member("RepoDigests")?.arrayValue?.compactMap(\.stringValue) ?? []
@@ -33,8 +33,9 @@ struct ImageRecord: Sendable {
         }.first
         guard let digest else {
             throw UserError(
-                .refused, what: "image \(name)", why: "was neither pushed to its repository nor pulled from there",
-                remedy: "'docker push \(name)' does it")
+                .refused, what: "image \(name)",
+                why: "has no digest, because it was never pushed to or pulled from its repository",
+                remedy: "run 'docker push \(name)'")
         }
         return "\(repository)@\(digest)"
     }

@@ -34,9 +34,9 @@ struct ServiceConfig: Hashable, Sendable {
     init(path: String) throws(UserError) {
         let text: [UInt8]
         do throws(TextFile.ReadError) {
-            text = try TextFile.read(path, maxBytes: Self.octetsMax)
+            text = try TextFile.utf8(path, maxBytes: Self.octetsMax)
         } catch {
-            throw UserError(what: path, why: error.why, remedy: "name the service's configuration, a JSON file")
+            throw UserError(what: path, why: error.why, remedy: "pass the service's JSON configuration file")
         }
         try self.init(path: path, text: text)
     }
@@ -109,7 +109,7 @@ struct ServiceConfig: Hashable, Sendable {
     private func copy(_ reader: inout JSONReader, _ text: [UInt8]) throws(JSONError) -> Copy {
         _ = reader.peek()
         let place = "\(path):\(Self.line(at: reader.offset, in: text).number)"
-        let expected = "[\"FILE\", \"PLACE IN THE IMAGE\"]"
+        let expected = "[\"FILE\", \"DESTINATION\"]"
         let pair = try Self.value(&reader, expected) { value -> [String]? in
             guard let texts = value.arrayValue?.compactMap(\.stringValue), texts.count == 2,
                 value.arrayValue?.count == 2
@@ -133,11 +133,11 @@ struct ServiceConfig: Hashable, Sendable {
     }
 
     private static func number(_ reader: inout JSONReader) throws(JSONError) -> Int64? {
-        try value(&reader, "a whole number", \.int64Value)
+        try value(&reader, "an integer", \.int64Value)
     }
 
     private static func text(_ reader: inout JSONReader) throws(JSONError) -> String? {
-        try value(&reader, "a text", \.stringValue)
+        try value(&reader, "a string", \.stringValue)
     }
 
     private static func object(_ reader: inout JSONReader, _ body: Reading) throws(JSONError) {

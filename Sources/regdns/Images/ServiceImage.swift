@@ -59,24 +59,41 @@ struct ServiceImage: Sendable {
         tell("Dockerfile for \(service):\n\(dockerfile)")
         try await DockerCommand.run(
             "build", "--tag", name, "-", input: try context(),
-            remedy: "correct the configuration, or see what docker says above", watch: watch)
+            remedy: "see docker's output above, and correct the configuration", watch: watch)
         tell("Built image successfully")
     }
 
     /// Pushes the image that was built.
     func push(contentID: String? = nil) async throws(UserError) -> Hashes {
         tell("Pushing the image")
-        try await DockerCommand.run("push", name, remedy: "'docker login' lets you push there", watch: watch)
+        try await DockerCommand.run("push", name, remedy: "check the image name, and run 'docker login'", watch: watch)
         tell("Pushed the image successfully")
         return try await hashes(contentID)
     }
 
     /// Pulls an image that somebody has pushed.
-    func pull() async throws(UserError) -> Hashes {
+    func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
         tell("Pulling existing image")
-        try await DockerCommand.run("pull", name, remedy: "'docker login' lets you pull what is private")
+        try await DockerCommand.run(
+            "pull", name, remedy: "check the image name; for a private image, run 'docker login'")
         tell("Image pulled successfully")
-        return try await hashes(nil)
+        return try await hashes(contentID)
+    }
+
+    /// The hashes of an image whose content ID is known. Pulls the image only if the engine does not have it.
+    func existing(contentID: String) async throws(UserError) -> Hashes {
+        let engine = try DockerEngine()
+        var description = try await engine.inspect(name)
+        if description == nil {
+            // Only the Docker CLI has the user's registry credentials.
+            if DockerCommand.isInstalled { return try await pull(contentID: contentID) }
+            tell("Pulling existing image")
+            try await engine.pull(name)
+            tell("Image pulled successfully")
+            description = try await engine.inspect(name)
+        }
+        guard let description else { throw engine.refusal("does not have the image after pulling it", name) }
+        return Hashes(content: contentID, docker: try ImageRecord(name, description).pushed(as: name))
     }
 
     private func hashes(_ contentID: String?) async throws(UserError) -> Hashes {
@@ -135,13 +152,13 @@ struct ServiceImage: Sendable {
             let name = parts.joined(separator: "/")
             guard !parts.contains(".."), !name.isEmpty else {
                 throw UserError(
-                    what: copy.place, why: "\(PlainText.quoted(copy.source)) is not in the folder that files come from",
-                    remedy: "name a file in it; -dir says which folder it is")
+                    what: copy.place, why: "\(PlainText.quoted(copy.source)) is not inside the build directory",
+                    remedy: "use a path inside that directory, or change the directory with -dir")
             }
             guard !taken.contains(name) else {
                 throw UserError(
-                    what: copy.place, why: "\(PlainText.quoted(name)) is a file that the build makes itself",
-                    remedy: "give yours another name")
+                    what: copy.place, why: "\(PlainText.quoted(name)) is reserved for a file that the build generates",
+                    remedy: "rename your file")
             }
             try add(folder + "/" + name, as: name, place: copy.place, to: &archive, &free)
         }
@@ -157,11 +174,11 @@ struct ServiceImage: Sendable {
             free -= content.count
             let isExecutable = FileManager.default.isExecutableFile(atPath: path)
             if archive.add(name, isExecutable: isExecutable, content) { return }
-            why = "has too long a name"
+            why = "has a name that is too long"
         } catch {
             why = error.why
         }
-        throw UserError(what: place, why: "\(path) \(why)", remedy: "name an ordinary file that you may read")
+        throw UserError(what: place, why: "\(path) \(why)", remedy: "use a readable regular file")
     }
 }
 

@@ -6,7 +6,7 @@ enum ExplainedLookupReport {
     static func text(_ answer: JSONValue) -> String {
         func word(_ name: String) -> String { answer.member(name)?.stringValue ?? "" }
         var head = "\(word("name")) \(word("type")): \(word("rcode")) (\(word("source")))"
-        if answer.member("truncated")?.boolValue == true { head += ", cut" }
+        if answer.member("truncated")?.boolValue == true { head += ", truncated" }
         var lines = [head]
         for (title, name) in [("", "answers"), ("authority", "authority"), ("additional", "additional")] {
             guard let records = answer.member(name)?.arrayValue, !records.isEmpty else { continue }
@@ -15,7 +15,7 @@ enum ExplainedLookupReport {
         }
         let reasons = answer.member("why")?.arrayValue ?? []
         if !reasons.isEmpty {
-            lines.append("why:")
+            lines.append("explanation:")
             lines += reasons.compactMap { $0.member("text")?.stringValue }.map { "  " + $0 }
         }
         return lines.map(PlainText.oneLine).joined(separator: "\n")

@@ -28,7 +28,7 @@ enum InstanceReport {
                 [
                     .init(instance.service), .init(instance.id), .init(instance.endpoint), .init(instance.endpointType),
                     .init(instance.status.isEmpty ? "-" : instance.status, tone(ofStatus: instance.status)),
-                    .init(instance.leaseSeconds.map { DurationText.format(.seconds($0)) } ?? "stays"),
+                    .init(instance.leaseSeconds.map { DurationText.format(.seconds($0)) } ?? "none"),
                     .init(instance.answerTTL.map { DurationText.format(.seconds($0)) } ?? "default"),
                     .init(instance.tags.isEmpty ? "-" : instance.tags.joined(separator: ",")),
                     .init(instance.silence.map { "no: \($0)" } ?? "yes", instance.silence == nil ? nil : .suspect),

@@ -33,38 +33,38 @@ struct RegistrationNotes: Sendable {
         guard case .unusable(let reason) = EndpointAddress(endpoint) else {
             if let silence {
                 return UserError(
-                    what: what, why: "the DNS does not answer it: \(silence)",
-                    remedy: "clients of the HTTP API find it")
+                    what: what, why: "does not resolve in DNS: \(silence)",
+                    remedy: "it is still listed by the HTTP API")
             }
             guard let name = names.first else { return nil }
             return UserError(
-                what: what, why: "the DNS has it as \(name)", remedy: "'regdns get \(service)' shows all its names")
+                what: what, why: "resolves as \(name)", remedy: "run 'regdns get \(service)' to see all its names")
         }
-        let answer = hasText ? "answers its text alone" : "does not answer it"
+        let answer = hasText ? "has only a TXT record" : "does not resolve in DNS"
         return UserError(
             what: what,
-            why: "the DNS \(answer), for it finds no address in \(PlainText.quoted(endpoint, limit: 128)): \(reason)",
-            remedy: "'regdns delete \(what)', then write HOST:PORT like 10.0.0.8:8000")
+            why: "\(answer), because \(PlainText.quoted(endpoint, limit: 128)) contains no address: \(reason)",
+            remedy: "run 'regdns delete \(what)' and register a HOST:PORT such as 10.0.0.8:8000")
     }
 
     private func life(_ now: Date) -> UserError {
         if isKept {
             return UserError(
-                what: what, why: "is registered as long as this command runs", remedy: "interrupt it to deregister")
+                what: what, why: "stays registered while this command runs", remedy: "press Ctrl-C to deregister")
         }
         guard let leaseSeconds, !isOutOfService else {
             return UserError(
-                what: what, why: "stays until it is deleted" + (isOutOfService ? " or in service again" : ""),
-                remedy: "'regdns delete \(what)' does that")
+                what: what, why: isOutOfService ? "does not expire while it is out of service" : "does not expire",
+                remedy: "remove it with 'regdns delete \(what)'")
         }
         let lease = DurationText.format(.seconds(leaseSeconds))
         let asked = askedSeconds.flatMap { seconds in
-            seconds == leaseSeconds ? nil : ", not the \(DurationText.format(.seconds(seconds))) asked for"
+            seconds == leaseSeconds ? nil : ", not the requested \(DurationText.format(.seconds(seconds)))"
         }
         let end = now.addingTimeInterval(Double(leaseSeconds)).formatted(Date.ISO8601FormatStyle())
         return UserError(
             what: what,
-            why: "ends at \(end), unless something renews it: its lease is \(lease)\(asked ?? "")",
-            remedy: "--keep renews it, --lease never lets it stay")
+            why: "expires at \(end) without a heartbeat (the lease is \(lease)\(asked ?? ""))",
+            remedy: "use --keep to renew it, or --lease never to make it permanent")
     }
 }

@@ -1,18 +1,24 @@
 /// Where a command puts the secret that it generates.
 enum SecretOutput {
-    /// Prints the secret, or writes it to the file of `--out`. The file gets mode 0600 and is replaced atomically.
-    static func write(_ secret: String, to path: String?) throws(UserError) {
-        guard let path else { return StandardStreams.print(secret) }
+    /// Prints the secret, or writes it to the file of `--out`. The file has mode 0600 from the start.
+    ///
+    /// - Parameter replacing: whether an existing file is replaced atomically. Otherwise it is an error.
+    static func write(_ secret: String, to path: String?, replacing: Bool = true) throws(UserError) {
+        guard let path, path != "-" else { return StandardStreams.print(secret) }
         var file: StreamFile?
         do throws(StreamFile.Failure) {
-            file = try StreamFile.writing(path)
+            if replacing {
+                file = try StreamFile.writing(path)
+            } else {
+                file = try StreamFile.creating(path)
+            }
             try file?.write(Array((secret + "\n").utf8))
             try file?.finish()
         } catch {
             file?.discard()
             throw UserError(
                 what: "--out \(path)", why: "cannot be written (\(error.why.lowercased()))",
-                remedy: "choose a file in a directory that you can write to")
+                remedy: "choose a \(replacing ? "" : "new ")file in a directory that you can write to")
         }
     }
 }

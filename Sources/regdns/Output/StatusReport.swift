@@ -35,21 +35,58 @@ enum StatusReport {
 
     // MARK: For a screen
 
-    /// What a person asks first stands first: whether it works, and what does not.
+    /// The page for a terminal: readiness, persistence and problems first, then the details.
     static func page(_ status: JSONValue, on screen: Screen) -> [String] {
-        var lines = [headline(status, on: screen)] + troubles(status, on: screen)
-        for (title, name) in [("Runs", "facts"), ("Holds", "counts"), ("Does", "figures")] {
+        var lines = [headline(status, on: screen), persistence(status, on: screen)] + troubles(status, on: screen)
+        for (title, name) in [("Configuration", "facts"), ("Registry", "counts"), ("Traffic", "figures")] {
             guard case .object(let all)? = status.member(name) else { continue }
-            let members = all.filter { $0.1 != .null }
-            guard !members.isEmpty else { continue }
-            let width = members.map { TextWidth.of($0.0) }.max() ?? 0
+            let rows = all.filter { $0.1 != .null }.map { (label: label($0.0), value: displayText($0.1, of: $0.0)) }
+            guard let width = rows.map({ TextWidth.of($0.label) }).max() else { continue }
             lines += ["", title]
-            for (name, value) in members {
-                let label = TextWidth.padded(words(name), to: width)
-                lines.append(fit("  " + PlainText.oneLine(label + "  " + text(value)), screen))
+            for row in rows {
+                let label = TextWidth.padded(row.label, to: width)
+                lines.append(fit("  " + PlainText.oneLine(label + "  " + row.value), screen))
             }
         }
         return lines
+    }
+
+    /// Whether the registry survives a restart of this node.
+    static func persistence(_ status: JSONValue, on screen: Screen) -> String {
+        func fact(_ name: String) -> String? { status.member("facts")?.member(name)?.stringValue }
+        if let store = fact("store"), store != "memory" {
+            return PlainText.oneLine("Data is persisted by the external store (\(store))")
+        }
+        guard let directory = fact("data_dir").map(PlainText.oneLine) else {
+            let isClustered = fact("gossip").map { $0 != "off" } ?? false
+            let loss = isClustered ? "all cluster members stop" : "this node stops"
+            return screen.show("Data is not persisted and is lost when \(loss) (see --data-dir)", .suspect)
+        }
+        guard (fact("data") ?? "ok") == "ok" else {
+            return screen.show("Changes are not persisted, because \(directory) cannot be written", .down)
+        }
+        return "Data is persisted in \(directory)"
+    }
+
+    /// Labels for the fields whose names do not read well as words.
+    private static let labels = [
+        "data_dir": "Data directory", "data": "Data directory status", "sync": "Sync to disk", "http": "HTTP API",
+        "etcd": "etcd API", "dns": "DNS", "dns_xdp": "DNS over AF_XDP", "preservation": "Self-preservation",
+        "zones": "Zone files", "queries_per_second": "Queries/s", "dns_latency_median_ms": "Median latency",
+        "dns_latency_p99_ms": "99th percentile latency",
+    ]
+
+    private static func label(_ name: String) -> String {
+        if let label = labels[name] { return label }
+        let text = words(name.hasPrefix("catalog_") ? "source_" + name.dropFirst("catalog_".count) : name)
+        return text.prefix(1).uppercased() + text.dropFirst()
+    }
+
+    /// Rounds a fraction and adds its unit. Integers stay exact.
+    private static func displayText(_ value: JSONValue, of name: String) -> String {
+        guard case .number(let digits) = value else { return text(value) }
+        let number = Int64(digits) == nil ? Double(digits).flatMap(FigureText.rounded) ?? digits : digits
+        return name.hasSuffix("_ms") ? number + " ms" : number
     }
 
     /// Who it is, and whether it works.

@@ -12,7 +12,7 @@ struct TopPage {
 
     /// Of services and changes, where there is no edge.
     private static let listed = 20
-    private static let keys = "q ends   up and down move   left and right order by instances or changes"
+    private static let keys = "q: quit   up/down: scroll   left/right: sort by instances or changes"
 
     func lines(_ model: TopModel) -> [String] {
         var lines = head(model)
@@ -33,7 +33,7 @@ struct TopPage {
         let whole = left.map { $0 - 1 }
         let changes = model.changes.isEmpty ? 0 : min(model.changes.count + 3, (whole ?? Self.listed * 2) / 2)
         add("Services", services(model), atMost: whole.map { $0 - changes } ?? Self.listed + 3)
-        add("Last changes", self.changes(model), atMost: whole == nil ? Self.listed + 3 : max(0, (left ?? 1) - 1))
+        add("Recent changes", self.changes(model), atMost: whole == nil ? Self.listed + 3 : max(0, (left ?? 1) - 1))
         guard let rows else { return lines }
         lines = Array(lines.prefix(max(0, rows - 1)))
         lines += Array(repeating: "", count: max(0, rows - 1 - lines.count))
@@ -51,15 +51,15 @@ struct TopPage {
         lines.append(StatusReport.headline(status, on: screen))
         func figure(_ name: String) -> String? {
             guard case .number(let text)? = status.member("figures")?.member(name) else { return nil }
-            return Double(text).flatMap(FigureText.hundredths)
+            return Double(text).flatMap(FigureText.rounded)
         }
         func count(_ name: String) -> Int64 { status.member("counts")?.member(name)?.int64Value ?? 0 }
-        var figures = ["\(count("instances")) instances of \(count("services")) services"]
-        if let rate = figure("queries_per_second") { figures.append("\(rate) questions a second") }
+        var figures = ["Services: \(count("services"))", "Instances: \(count("instances"))"]
+        if let rate = figure("queries_per_second") { figures.append("Queries/s: \(rate)") }
         if let median = figure("dns_latency_median_ms"), let slow = figure("dns_latency_p99_ms") {
-            figures.append("half answered within \(median) ms, 99% within \(slow) ms")
+            figures.append("Latency p50/p99: \(median)/\(slow) ms")
         }
-        lines.append(fit(figures.joined(separator: ", ")))
+        lines.append(fit(figures.joined(separator: "  ")))
         let troubles = StatusReport.troubles(status, on: Screen(columns: nil))
         let most = rows.map { max(1, $0 / 6) } ?? .max
         for (place, text) in troubles.enumerated() where place < most {
@@ -79,8 +79,8 @@ struct TopPage {
     private func sources(_ model: TopModel) -> TextTable {
         TextTable(
             columns: [
-                .init(title: "SOURCE"), .init(title: "PLACE", cut: .middle), .init(title: "STATE"),
-                .init(title: "REGISTRATIONS", isNumber: true, order: 1), .init(title: "PROBLEM", cut: .end, usual: "-"),
+                .init(title: "SOURCE"), .init(title: "LOCATION", cut: .middle), .init(title: "STATE"),
+                .init(title: "INSTANCES", isNumber: true, order: 1), .init(title: "PROBLEM", cut: .end, usual: "-"),
             ],
             rows: model.sources.map { source in
                 func text(_ name: String) -> String { source.member(name)?.stringValue ?? "-" }

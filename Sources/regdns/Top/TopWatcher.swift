@@ -53,7 +53,7 @@ final class TopWatcher: Sendable {
             do throws(UserError) {
                 try await ask()
             } catch {
-                if !Task.isCancelled { state.withLock { $0.trouble = "\(error.place); it is tried again" } }
+                if !Task.isCancelled { state.withLock { $0.trouble = "\(error.place); retrying" } }
             }
         }
     }
