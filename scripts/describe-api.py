@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""describe-api.py [--check]: writes the description of the API (Sources/HTTPAdmin/Description/openapi.yaml) into a Swift
-source, from which the server answers it, and docs/reference/http-api-routes.md. With --check it only compares, and names what is
-out of date. Needs PyYAML, which .venv has."""
+"""describe-api.py [--check]: generates the embedded OpenAPI document and docs/reference/http-api-routes.md from
+Sources/HTTPAdmin/Description/openapi.yaml. With --check, it only lists the files that are out of date.
+Needs PyYAML, which .venv has."""
 import json
 import pathlib
 import re
@@ -39,10 +39,10 @@ def read():
 
     def filled(value):
         # A comma without quotes ends a text within braces, and what follows is a member without a value.
-        assert value is not None, "a text has a comma and no quotes"
+        assert value is not None, "an unquoted string contains a comma"
         if isinstance(value, dict):
             for key, part in value.items():
-                assert part is not None, "%r has no value: is it a text after a comma?" % key
+                assert part is not None, "%r has no value: quote the string that contains it" % key
             # Merged responses stand in the order of their numbers.
             keys = sorted(value) if value and all(re.fullmatch(r"\d{3}", str(key)) for key in value) else value
             return {key: filled(value[key]) for key in keys}
@@ -97,27 +97,27 @@ class Page:
         if "const" in schema:
             return "`%s`" % schema["const"]
         if "enum" in schema:
-            return ", ".join("`%s`" % value for value in schema["enum"])
+            return ", ".join("`%s`" % (value or '""') for value in schema["enum"])
         if "anyOf" in schema:
             return " or ".join(self.kind(part) for part in schema["anyOf"])
         kinds = schema.get("type", "any")
         kinds = [kind for kind in (kinds if isinstance(kinds, list) else [kinds]) if kind != "null"]
         if kinds == ["array"]:
-            return "list of " + self.several(schema["items"], isListed)
+            return "array of " + self.several(schema["items"], isListed)
         if kinds == ["object"] and schema.get("properties") and not isListed:
             return "object with %s" % ", ".join("`%s`: %s" % (name, self.kind(part)) for name, part in schema["properties"].items())
         if kinds == ["object"] and isinstance(schema.get("additionalProperties"), dict) and "properties" not in schema:
-            return "object of " + self.several(schema["additionalProperties"], isListed)
+            return "map of " + self.several(schema["additionalProperties"], isListed)
         bounds = ""
         if "maxLength" in schema:
-            bounds = ", at most %s octets" % schema["maxLength"]
+            bounds = ", at most %s bytes" % schema["maxLength"]
         elif "maximum" in schema:
             bounds = ", %s to %s" % (schema.get("minimum", 0), schema["maximum"])
         return " or ".join(kinds) + bounds
 
     def several(self, schema, isListed):
         kind = self.kind(schema, isListed)
-        return re.sub(r"^(string|integer|number|object|list)\b", r"\1s", kind)
+        return re.sub(r"^(string|integer|number|object|array)\b", r"\1s", kind)
 
     @staticmethod
     def wrapped(text):
@@ -154,21 +154,22 @@ class Page:
         self.everywhere = sorted(set.intersection(*statuses) - {"200"})
         self.asked = sorted(set.intersection(*(own for own in statuses if "401" in own)) - {"200", *self.everywhere})
         self.lines += [
-            "# API reference", "",
-            "Every call of the native API at the port of `--http`. The server has the same as an OpenAPI description at",
-            "`/openapi.json`. [HTTP API](http-api.md) is the guide. This page is written by `scripts/describe-api.py`.", "",
+            "# HTTP API routes", "",
+            "This page lists every route of the [HTTP API](http-api.md). `scripts/describe-api.py` generates it from the OpenAPI",
+            "document that the server publishes at `/openapi.json`.", "",
             *self.wrapped(about["info"]["description"]),
-            "", "Calls of operators need the token of `--operator-token-file` where the server has [`--auth`](access.md).",
+            "", "Unless `--auth` is `none`, routes marked *Operators only* need",
+            "[operator access](../guides/access-control.md#use-the-operator-token).",
         ]
         for tag in about["tags"]:
             self.lines += ["", "## " + tag["name"].capitalize(), "", tag["description"] + "."]
             for path, method, operation in operations:
                 if tag["name"] in operation["tags"]:
                     self.operation(path, method, operation, about["paths"][path])
-        self.lines += ["", "## Statuses", "", *self.wrapped(
-            "Every call may answer %s, and those that ask who you are also %s. The others stand at their calls. Bodies of "
-            "refusals are an [Error](#error)." % (", ".join(self.everywhere), ", ".join(self.asked)))]
-        self.table("status", "means")
+        self.lines += ["", "## Status codes", "", *self.wrapped(
+            "Any route can return %s. Authenticated routes can also return %s. Other status codes are listed with their "
+            "routes. The body of an error response is an [Error](#error)." % (", ".join(self.everywhere), ", ".join(self.asked)))]
+        self.table("Status", "Meaning")
         seen = {}
         for _, _, operation in operations:
             for status, response in operation["responses"].items():
@@ -183,7 +184,7 @@ class Page:
             self.lines += ["", "### " + name]
             if "description" in schema:
                 self.lines += ["", schema["description"] + "."]
-            self.table("member", "type", "always" if schema.get("additionalProperties") is False else "required", "")
+            self.table("Field", "Type", "Always present" if schema.get("additionalProperties") is False else "Required", "Description")
             self.members(schema)
         return re.sub(r" +\n", "\n", "\n".join(self.lines)) + "\n"
 
@@ -192,21 +193,21 @@ class Page:
         remarks = [operation["summary"], item.get("description", "").rstrip("."), operation.get("description", "").rstrip(".")]
         text = ". ".join(remark for remark in remarks if remark) + "."
         if any("operators" in needed for needed in operation.get("security", [])):
-            text += " For operators."
+            text += " *Operators only.*"
         self.lines += self.wrapped(text)
         if operation["parameters"]:
-            self.table("parameter", "in", "type", "")
+            self.table("Parameter", "In", "Type", "Description")
             for parameter in map(self.found, operation["parameters"]):
                 needed = " (required)" if parameter.get("required") and parameter["in"] != "path" else ""
                 self.row("`%s`%s" % (parameter["name"], needed), parameter["in"], self.kind(parameter["schema"]), parameter["description"])
         body = operation.get("requestBody")
         if body:
             content = body["content"]["application/json"]
-            self.lines += ["", "Body: %s." % self.kind(content["schema"])]
+            self.lines += ["", "Request body: %s." % self.kind(content["schema"])]
             example = content.get("example") or self.found(content["schema"]).get("example")
             if example:
                 self.lines += ["", "```json", json.dumps(example), "```"]
-        self.table("status", "answer", "")
+        self.table("Status", "Body", "Description")
         for status, response in operation["responses"].items():
             own = self.found(response)
             schemas = [content.get("schema", {}) for content in own.get("content", {}).values()]

@@ -2,208 +2,230 @@
 
 extension DescriptionText {
     static let part2 = #"""
-        ":{"200":{"description":"The number of the key","content":{"application/json":{"schema":{"type":"object","addi\#
-        tionalProperties":false,"required":["epoch"],"properties":{"epoch":{"type":"integer"}}}}}},"301":{"$ref":"#/co\#
-        mponents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/r\#
-        esponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/resp\#
-        onses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLon\#
-        g"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"42\#
-        9":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref"\#
-        :"#/components/responses/Unavailable"}}}},"/api/v1/cluster/preserve":{"get":{"operationId":"ClusterPreserves",\#
-        "tags":["cluster"],"summary":"Whether ends of leases are held back when too many are due at once","security":[\#
-        {},{"operators":[]}],"responses":{"200":{"description":"Whether they are","content":{"application/json":{"sche\#
-        ma":{"type":"object","additionalProperties":false,"required":["on"],"properties":{"on":{"type":"boolean"}}}}}}\#
-        ,"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$\#
-        ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref\#
-        ":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/compone\#
-        nts/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/respon\#
-        ses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadToo\#
-        Long"},"503":{"$ref":"#/components/responses/Unavailable"}}},"put":{"operationId":"ClusterPreserve","tags":["c\#
-        luster"],"summary":"Set it","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"applic\#
-        ation/json":{"schema":{"type":"object","required":["on"],"properties":{"on":{"type":"boolean"}}},"example":{"o\#
-        n":true}}}},"responses":{"200":{"description":"Whether they are","content":{"application/json":{"schema":{"typ\#
-        e":"object","additionalProperties":false,"required":["on"],"properties":{"on":{"type":"boolean"}}}}}},"301":{"\#
-        $ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/c\#
-        omponents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/comp\#
-        onents/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/respo\#
-        nses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexp\#
-        ected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"5\#
-        03":{"$ref":"#/components/responses/Unavailable"}}}}},"components":{"securitySchemes":{"token":{"type":"http",\#
-        "scheme":"bearer","description":"The token of a namespace, where the server has --auth"},"operators":{"type":"\#
-        http","scheme":"bearer","description":"The token of --operator-token-file, where the server has --auth"}},"par\#
-        ameters":{"id":{"name":"id","in":"path","required":true,"description":"Id of the instance","schema":{"type":"s\#
-        tring","minLength":1},"example":"i1"},"fields":{"name":"fields","in":"query","description":"The members wanted\#
-         beside id and endpoint, separated by commas","schema":{"type":"string","pattern":"^((id|endpoint|service_name\#
-        |ttl|status|metadata|last_heartbeat|tags|links|dns|dns_reason|dns_names|key|source|priority|weight|text|ttl_an\#
-        swer)(,(id|endpoint|service_name|ttl|status|metadata|last_heartbeat|tags|links|dns|dns_reason|dns_names|key|so\#
-        urce|priority|weight|text|ttl_answer))*)?$"},"example":"service_name,status,dns_names"}},"responses":{"Done":{\#
-        "description":"Done; the body is empty"},"Defined":{"description":"It is defined; 201 when it was not before",\#
-        "content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["service_nam\#
-        e"],"properties":{"service_name":{"type":"string"}}}}}},"Stream":{"description":"The events","content":{"text/\#
-        event-stream":{}}},"HTTPSOnly":{"description":"The server takes this by HTTPS alone (--require-https)","header\#
-        s":{"Location":{"required":true,"description":"The same at https","schema":{"type":"string"}}}},"Malformed":{"\#
-        description":"The request is wrong; detail says where and what was expected","content":{"application/json":{"s\#
-        chema":{"$ref":"#/components/schemas/Error"}}}},"TooSlow":{"description":"The body did not arrive in time","co\#
-        ntent":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"TooLong":{"description":"The bo\#
-        dy is longer than the server takes","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Erro\#
-        r"}}}},"Unexpected":{"description":"The request expects something else than a 100","content":{"application/jso\#
-        n":{"schema":{"$ref":"#/components/schemas/Error"}}}},"HeadTooLong":{"description":"The head is longer than th\#
-        e server takes","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"ContentType"\#
-        :{"description":"The body is not application/json in UTF-8","content":{"application/json":{"schema":{"$ref":"#\#
-        /components/schemas/Error"}}}},"Unauthorized":{"description":"The token is missing or refused","content":{"app\#
-        lication/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Rejected":{"description":"The Origin (--cor\#
-        s) or Host (--allowed-hosts) is not allowed","content":{"application/json":{"schema":{"$ref":"#/components/sch\#
-        emas/Error"}}}},"OperatorsOnly":{"description":"The route is for operators, or the Origin or Host is not allow\#
-        ed","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Full":{"description":"Th\#
-        e namespace is full (--namespace-capacity), or the Origin or Host is not allowed","content":{"application/json\#
-        ":{"schema":{"$ref":"#/components/schemas/Error"}}}},"NotFound":{"description":"Nothing has this name","conten\#
-        t":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Conflict":{"description":"Another d\#
-        oor or catalog has it, or it was changed at the same time","content":{"application/json":{"schema":{"$ref":"#/\#
-        components/schemas/Error"}}}},"NoCluster":{"description":"The node has no cluster, or the cluster refuses","co\#
-        ntent":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Gone":{"description":"No instan\#
-        ce has this id, any more or at all","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Erro\#
-        r"}}}},"TooMany":{"description":"The namespace has made as many requests as it may (--namespace-rate)","conten\#
-        t":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}},"headers":{"Retry-After":{"required":\#
-        true,"description":"Seconds","schema":{"type":"integer"}}}},"Unavailable":{"description":"The server is loadin\#
-        g its initial state, hangs, is too busy, or its store accepts no writes","content":{"application/json":{"schem\#
-        a":{"$ref":"#/components/schemas/Error"}}}}},"schemas":{"Error":{"type":"object","description":"A refusal","re\#
-        quired":["Error","detail"],"properties":{"Error":{"type":"string","description":"What failed, in the words of \#
-        Amalgam8"},"detail":{"type":"string","description":"The reason"}}},"Names":{"type":"array","items":{"type":"st\#
-        ring"}},"Update":{"type":"object","description":"What replaces a registration","required":["service_name","end\#
-        point"],"properties":{"service_name":{"type":"string","minLength":1,"maxLength":64,"description":"The service"\#
-        },"endpoint":{"type":"object","description":"Where the instance is","required":["type","value"],"properties":{\#
-        "type":{"enum":["tcp","udp","http","https","user"]},"value":{"type":"string","minLength":1,"maxLength":128,"de\#
-        scription":"HOST:PORT, a URL, or any text, which the DNS does not answer"}}},"ttl":{"type":["integer","null"],\#
-        "minimum":0,"maximum":4294967295,"description":"The lease in whole seconds, written without a fraction, within\#
-         --lease-min and --lease-max; 0 for --lease-default"},"status":{"type":["string","null"],"pattern":"^([Uu][Pp]\#
-        |[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$","description":"UP, ST\#
-        ARTING or OUT_OF_SERVICE; the DNS answers UP alone"},"tags":{"type":["array","null"],"maxItems":64,"items":{"t\#
-        ype":["string","null"]},"description":"Further names in the DNS"},"metadata":{"description":"Any JSON of up to\#
-         1,024 octets"},"lease":{"description":"never: the registration stays until it is deleted"},"priority":{"type"\#
-        :["integer","null"],"minimum":0,"maximum":65535,"description":"Priority of SRV records; 0 for the server's"},"\#
-        weight":{"type":["integer","null"],"minimum":0,"maximum":65535,"description":"Weight of SRV records; 0 counts \#
-        as 100"},"text":{"type":["string","null"],"maxLength":1024,"description":"Text of TXT records"},"ttl_answer":{\#
-        "type":["integer","null"],"minimum":0,"maximum":2147483647,"description":"How long an answer may be cached, in\#
-         seconds; 0 for the server's"}},"example":{"service_name":"web","endpoint":{"type":"http","value":"10.0.0.7:80\#
-        01"},"ttl":60}},"Registration":{"type":"object","description":"What is registered","required":["service_name",\#
-        "endpoint"],"properties":{"service_name":{"type":"string","minLength":1,"maxLength":64,"description":"The serv\#
-        ice"},"endpoint":{"type":"object","description":"Where the instance is","required":["type","value"],"propertie\#
-        s":{"type":{"enum":["tcp","udp","http","https","user"]},"value":{"type":"string","minLength":1,"maxLength":128\#
-        ,"description":"HOST:PORT, a URL, or any text, which the DNS does not answer"}}},"ttl":{"type":["integer","nul\#
-        l"],"minimum":0,"maximum":4294967295,"description":"The lease in whole seconds, written without a fraction, wi\#
-        thin --lease-min and --lease-max; 0 for --lease-default"},"status":{"type":["string","null"],"pattern":"^([Uu]\#
-        [Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$","description":"UP\#
-        , STARTING or OUT_OF_SERVICE; the DNS answers UP alone"},"tags":{"type":["array","null"],"maxItems":64,"items"\#
-        :{"type":["string","null"]},"description":"Further names in the DNS"},"metadata":{"description":"Any JSON of u\#
-        p to 1,024 octets"},"lease":{"description":"never: the registration stays until it is deleted"},"priority":{"t\#
-        ype":["integer","null"],"minimum":0,"maximum":65535,"description":"Priority of SRV records; 0 for the server's\#
-        "},"weight":{"type":["integer","null"],"minimum":0,"maximum":65535,"description":"Weight of SRV records; 0 cou\#
-        nts as 100"},"text":{"type":["string","null"],"maxLength":1024,"description":"Text of TXT records"},"ttl_answe\#
-        r":{"type":["integer","null"],"minimum":0,"maximum":2147483647,"description":"How long an answer may be cached\#
-        , in seconds; 0 for the server's"},"instance_id":{"type":["string","null"],"maxLength":255,"description":"The \#
-        id"}},"example":{"service_name":"web","instance_id":"i1","endpoint":{"type":"http","value":"10.0.0.7:8000"},"t\#
-        ags":["v1"],"ttl":60}},"Registered":{"type":"object","description":"What was registered","additionalProperties\#
-        ":false,"required":["id","links"],"properties":{"id":{"type":"string"},"ttl":{"type":"integer","description":"\#
-        The lease in seconds; absent when it stays"},"links":{"type":"object","additionalProperties":false,"required":\#
-        ["self","heartbeat"],"properties":{"self":{"type":"string"},"heartbeat":{"type":"string"}}},"dns":{"type":"boo\#
-        lean","description":"Whether the DNS answers it; said when it is not at the name of its service"},"dns_reason"\#
-        :{"type":"string","description":"Why the DNS does not answer it"},"dns_names":{"$ref":"#/components/schemas/Na\#
-        mes"}}},"Instance":{"type":"object","description":"A registered instance","additionalProperties":false,"requir\#
-        ed":["id","endpoint"],"properties":{"id":{"type":"string"},"service_name":{"type":"string"},"endpoint":{"type"\#
-        :"object","additionalProperties":false,"required":["type","value"],"properties":{"type":{"type":"string"},"val\#
-        ue":{"type":"string"}}},"ttl":{"type":"integer","description":"The lease in seconds; absent when it stays"},"s\#
-        tatus":{"type":"string"},"metadata":{},"last_heartbeat":{"type":"string","description":"In RFC 3339; 0001-01-0\#
-        1T00:00:00Z for an instance that has none"},"tags":{"type":"array","items":{"type":"string"}},"priority":{"typ\#
-        e":"integer"},"weight":{"type":"integer"},"text":{"type":"string"},"ttl_answer":{"type":"integer"},"key":{"typ\#
-        e":"string","description":"The key in the etcd doors"},"dns":{"type":"boolean","description":"Whether the DNS \#
-        answers it"},"dns_reason":{"type":"string","description":"Why the DNS does not answer it"},"dns_names":{"$ref"\#
-        :"#/components/schemas/Names"}}},"Definition":{"type":"object","description":"What a service is; other members\#
-         are yours","properties":{"content_hash":{"type":["string","null"]},"docker_hash":{"type":["string","null"],"d\#
-        escription":"The image"},"requirements":{"type":["object","null"],"properties":{"cpu":{"type":["number","null"\#
-        ]},"memory":{"type":["number","null"]},"network":{"type":["object","null"],"properties":{"soft":{"type":["obje\#
-        ct","null"],"properties":{"rtt":{"type":["number","null"],"description":"Milliseconds"}}},"hard":{"type":["obj\#
-        ect","null"],"properties":{"rtt":{"type":["number","null"],"description":"Milliseconds"}}}}}}}},"example":{"co\#
-        ntent_hash":"Qm1","docker_hash":"team/web@sha256:1f","requirements":{"network":{"soft":{"rtt":20}},"cpu":2}}},\#
-        "Record":{"type":"object","description":"A record, as zone files write it","additionalProperties":false,"requi\#
-        red":["name","type","ttl","data"],"properties":{"name":{"type":"string"},"type":{"type":"string"},"ttl":{"type\#
-        ":"integer"},"data":{"type":"string"}}},"Answer":{"type":"object","description":"An answer of the DNS and why \#
-        it is what it is","additionalProperties":false,"required":["name","type","rcode","authoritative","truncated","\#
-        source","answers","authority","additional","why"],"properties":{"name":{"type":"string","description":"The nam\#
-        e asked for, with a dot at its end"},"type":{"type":"string"},"rcode":{"type":"string","description":"NOERROR,\#
-         NXDOMAIN, REFUSED, SERVFAIL, \u2026"},"authoritative":{"type":"boolean"},"truncated":{"type":"boolean","descr\#
-        iption":"Whether it shows a part of what there is"},"source":{"enum":["registry","zone","forward","cache","loc\#
-        al","none"],"description":"registry: registrations. zone: the file of a zone. forward: another server, asked n\#
-        ow. cache: what another server said before. local: this server itself. none: nothing, since it was refused or \#
-        failed"},"answers":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"authority":{"type":"array"\#
-        ,"items":{"$ref":"#/components/schemas/Record"}},"additional":{"type":"array","items":{"$ref":"#/components/sc\#
-        hemas/Record"}},"why":{"type":"array","items":{"$ref":"#/components/schemas/Reason"}}},"example":{"name":"web.\#
-        skydns.local.","type":"A","rcode":"NOERROR","authoritative":true,"truncated":false,"source":"registry","answer\#
-        s":[{"name":"web.skydns.local.","type":"A","ttl":60,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[\#
-        {"what":"domain","text":"web.skydns.local is in the domain skydns.local, where registrations have their names.\#
-        "},{"what":"instance","text":"web/i1 answers as an instance of the service; its TTL of 60 s is what its lease \#
-        has left.","key":"/skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","descri\#
-        ption":"A reason","additionalProperties":false,"required":["what","text"],"properties":{"what":{"enum":["domai\#
-        n","name","instance","left_out","record","alias","part","ttl","forward","access","nothing"],"description":"dom\#
-        ain: the domain or zone of the name. name: what the name stands for. instance: a registration in the answer. l\#
-        eft_out: one that is not. record: records of a zone's file. alias: a name that leads to another. part: a large\#
-         set of which a part is shown. ttl: how long the answer may be cached. forward: other servers. access: who may\#
-         ask. nothing: why there are no records"},"text":{"type":"string","description":"A sentence"},"key":{"type":"s\#
-        tring","description":"Key of the registration that it is about"},"id":{"type":"string"},"service":{"type":"str\#
-        ing"}}},"Uptime":{"type":"object","additionalProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"\#
-        type":"object","additionalProperties":false,"required":["healthy","properties"],"properties":{"healthy":{"type\#
-        ":"boolean"},"properties":{"type":"object","additionalProperties":false,"required":["uptime","load_1m","load_5\#
-        m","load_15m","build_version","build_revision","build_date","build_goversion"],"properties":{"uptime":{"type":\#
-        "string","description":"Like 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"typ\#
-        e":"number"},"build_version":{"type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"string\#
-        "},"build_goversion":{"type":"string","description":"The compiler"}}}}}}},"Readiness":{"type":"object","additi\#
-        onalProperties":false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type\#
-        ":"array","items":{"type":"string"},"description":"Why it is not ready"},"degraded":{"type":"array","items":{"\#
-        type":"string"},"description":"What works less well than it should"}}},"Status":{"type":"object","additionalPr\#
-        operties":false,"required":["node","version","ready","not_ready","uptime_seconds","revision","facts","counts",\#
-        "figures","degraded","warnings"],"properties":{"node":{"type":"string"},"version":{"type":"string"},"ready":{"\#
-        type":"boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"integer"},"r\#
-        evision":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"type":"string"}},"counts":{"type\#
-        ":"object","additionalProperties":{"type":"integer"},"description":"Services, instances, leases and the like"}\#
-        ,"figures":{"type":"object","additionalProperties":{"type":["number","null"]},"description":"Questions per sec\#
-        ond, members and the like"},"degraded":{"type":"array","items":{"type":"object","additionalProperties":false,"\#
-        required":["what","why"],"properties":{"what":{"type":"string"},"why":{"type":"string"}}}},"warnings":{"type":\#
-        "array","items":{"type":"string"},"description":"Settings that may not be meant"}}},"Source":{"type":"object",\#
-        "description":"Where services are found that do not register themselves","additionalProperties":false,"require\#
-        d":["source","place","state","writer","things","registrations","entries","complaints","counts"],"properties":{\#
-        "source":{"type":"string"},"place":{"type":"string"},"state":{"enum":["connecting","connected","lost"]},"probl\#
-        em":{"type":"string"},"writer":{"type":"boolean","description":"Whether this node writes what the source has"}\#
-        ,"last_list":{"type":"string"},"things":{"type":"integer","description":"Files, containers and the like"},"reg\#
-        istrations":{"type":"integer"},"entries":{"type":"integer"},"complaints":{"type":"array","items":{"type":"stri\#
-        ng"}},"counts":{"type":"object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","descript\#
-        ion":"Which devices count, as in RackHD's registry.json","required":["ssdp"],"properties":{"ssdp":{"type":"obj\#
-        ect","required":["tags"],"properties":{"tags":{"type":"object","description":"The URNs of each tag; a URN has \#
-        one","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"type":"array","items":\#
-        {"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:sche\#
-        mas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperties":false,"required":["name","\#
-        address","state","role","version","ready","rtt_ms","since","incarnation","self","metadata"],"properties":{"nam\#
-        e":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspect","dead","left"]},"role":{"t\#
-        ype":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"rtt_ms":{"type":["number","nul\#
-        l"]},"since":{"type":"string","description":"When the state last changed, in RFC 3339"},"incarnation":{"type":\#
-        "integer"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProperties":{"type":"string"}},"me\#
-        tadata_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":false,"required":["phase","orig\#
-        in","context_hash","entries_hash","origins","peers","queues"],"properties":{"phase":{"type":"string"},"origin"\#
-        :{"type":"string"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"origins":{"type":"array"\#
-        ,"items":{"type":"object","additionalProperties":false,"required":["origin","head","floor","gaps","hash"],"pro\#
-        perties":{"origin":{"type":"string"},"head":{"type":"integer"},"floor":{"type":"integer"},"gaps":{"type":"inte\#
-        ger"},"hash":{"type":"string"}}}},"peers":{"type":"array","items":{"type":"object","additionalProperties":fals\#
-        e,"required":["name","agreed"],"properties":{"name":{"type":"string"},"agreed":{"type":["string","null"]}}}},"\#
-        queues":{"type":"object","additionalProperties":{"type":"integer"}}}},"Verification":{"type":"object","additio\#
-        nalProperties":false,"required":["equal","context_hash","entries_hash","members"],"properties":{"equal":{"type\#
-        ":"boolean"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"members":{"type":"array","item\#
-        s":{"type":"object","additionalProperties":false,"required":["name","verdict"],"properties":{"name":{"type":"s\#
-        tring"},"verdict":{"enum":["equal","behind","diverged","silent"]},"context_hash":{"type":"string"},"entries_ha\#
-        sh":{"type":"string"}}}}}},"Keys":{"type":"object","additionalProperties":false,"required":["encrypted","epoch\#
-        ","kept","keys"],"properties":{"encrypted":{"type":"boolean"},"epoch":{"type":"integer","description":"Number \#
-        of the passphrase's key"},"kept":{"type":"boolean","description":"Whether a restart would know them"},"warning\#
-        ":{"type":"string"},"keys":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["\#
-        kind","fingerprint","primary"],"properties":{"kind":{"enum":["key","passphrase"]},"fingerprint":{"type":"strin\#
-        g"},"primary":{"type":"boolean"}}}}}},"GossipKey":{"type":"object","required":["key"],"properties":{"key":{"ty\#
-        pe":"string","description":"16, 24 or 32 octets in base64","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|\#
-        [A-Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg=="}}}}}
+        GossipKey"}}}},"responses":{"200":{"description":"The key fingerprints; the keys themselves are never returned\#
+        ","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Keys"}}}},"301":{"$ref":"#/components/\#
+        responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/\#
+        Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/Too\#
+        Slow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415"\#
+        :{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref\#
+        ":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/compo\#
+        nents/responses/Unavailable"}}}},"/api/v1/cluster/keys/rotate":{"post":{"operationId":"ClusterKeysRotate","tag\#
+        s":["cluster"],"summary":"Rotate to the next key derived from the passphrase","security":[{},{"operators":[]}]\#
+        ,"responses":{"200":{"description":"The new key epoch","content":{"application/json":{"schema":{"type":"object\#
+        ","additionalProperties":false,"required":["epoch"],"properties":{"epoch":{"type":"integer"}}}}}},"301":{"$ref\#
+        ":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/compo\#
+        nents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/componen\#
+        ts/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses\#
+        /TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpecte\#
+        d"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":\#
+        {"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/preserve":{"get":{"operationId":"ClusterPres\#
+        erves","tags":["cluster"],"summary":"Get the self-preservation setting, which delays expiry when many leases e\#
+        xpire together","security":[{},{"operators":[]}],"responses":{"200":{"description":"Whether self-preservation \#
+        is enabled","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":[\#
+        "on"],"properties":{"on":{"type":"boolean"}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$re\#
+        f":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/c\#
+        omponents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/component\#
+        s/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/\#
+        ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany\#
+        "},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"\#
+        put":{"operationId":"ClusterPreserve","tags":["cluster"],"summary":"Enable or disable self-preservation","secu\#
+        rity":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"type":"ob\#
+        ject","required":["on"],"properties":{"on":{"type":"boolean"}}},"example":{"on":true}}}},"responses":{"200":{"\#
+        description":"Whether self-preservation is enabled","content":{"application/json":{"schema":{"type":"object","\#
+        additionalProperties":false,"required":["on"],"properties":{"on":{"type":"boolean"}}}}}},"301":{"$ref":"#/comp\#
+        onents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/res\#
+        ponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/respon\#
+        ses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"\#
+        },"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429"\#
+        :{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"\#
+        #/components/responses/Unavailable"}}}}},"components":{"securitySchemes":{"token":{"type":"http","scheme":"bea\#
+        rer","description":"A token for one namespace. Required unless --auth is none"},"operators":{"type":"http","sc\#
+        heme":"bearer","description":"The operator token (--operator-token-file). It acts for the namespace in the X-R\#
+        egdns-Namespace header, or for the default namespace"}},"parameters":{"id":{"name":"id","in":"path","required"\#
+        :true,"description":"Instance ID","schema":{"type":"string","minLength":1},"example":"i1"},"fields":{"name":"f\#
+        ields","in":"query","description":"Comma-separated fields to return in addition to id and endpoint","schema":{\#
+        "type":"string","pattern":"^((id|endpoint|service_name|ttl|status|metadata|last_heartbeat|tags|links|dns|dns_r\#
+        eason|dns_names|key|source|priority|weight|text|ttl_answer)(,(id|endpoint|service_name|ttl|status|metadata|las\#
+        t_heartbeat|tags|links|dns|dns_reason|dns_names|key|source|priority|weight|text|ttl_answer))*)?$"},"example":"\#
+        service_name,status,dns_names"}},"responses":{"Done":{"description":"Success; the body is empty"},"Defined":{"\#
+        description":"The definition is stored; the status is 201 if it is new","content":{"application/json":{"schema\#
+        ":{"type":"object","additionalProperties":false,"required":["service_name"],"properties":{"service_name":{"typ\#
+        e":"string"}}}}}},"Stream":{"description":"A stream of server-sent events","content":{"text/event-stream":{}}}\#
+        ,"HTTPSOnly":{"description":"The server requires HTTPS (--require-https)","headers":{"Location":{"required":tr\#
+        ue,"description":"The same URL with the https scheme","schema":{"type":"string"}}}},"Malformed":{"description"\#
+        :"The request is invalid; detail names the field and the expected value","content":{"application/json":{"schem\#
+        a":{"$ref":"#/components/schemas/Error"}}}},"TooSlow":{"description":"The request body timed out","content":{"\#
+        application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"TooLong":{"description":"The request bod\#
+        y is too large","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Unexpected":\#
+        {"description":"The Expect header has a value other than 100-continue","content":{"application/json":{"schema"\#
+        :{"$ref":"#/components/schemas/Error"}}}},"HeadTooLong":{"description":"The request headers are too large","co\#
+        ntent":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"ContentType":{"description":"Th\#
+        e body is not application/json in UTF-8","content":{"application/json":{"schema":{"$ref":"#/components/schemas\#
+        /Error"}}}},"Unauthorized":{"description":"The token is missing or invalid","content":{"application/json":{"sc\#
+        hema":{"$ref":"#/components/schemas/Error"}}}},"Rejected":{"description":"The Origin (--cors), Host (--allowed\#
+        -hosts) or X-Regdns-Namespace header is not allowed","content":{"application/json":{"schema":{"$ref":"#/compon\#
+        ents/schemas/Error"}}}},"OperatorsOnly":{"description":"The route requires the operator token, or the Origin o\#
+        r Host header is not allowed","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}}\#
+        ,"Full":{"description":"The namespace is full (--namespace-capacity), or the Origin, Host or X-Regdns-Namespac\#
+        e header is not allowed","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Not\#
+        Found":{"description":"The resource does not exist","content":{"application/json":{"schema":{"$ref":"#/compone\#
+        nts/schemas/Error"}}}},"Conflict":{"description":"The entry is managed by another API or by a source, or was m\#
+        odified concurrently","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"NoClus\#
+        ter":{"description":"The node is not in a cluster, or the cluster rejected the request","content":{"applicatio\#
+        n/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},"Gone":{"description":"The instance has expired, wa\#
+        s deregistered, or never existed","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"\#
+        }}}},"TooMany":{"description":"The namespace has exceeded its rate limit (--namespace-rate)","content":{"appli\#
+        cation/json":{"schema":{"$ref":"#/components/schemas/Error"}}},"headers":{"Retry-After":{"required":true,"desc\#
+        ription":"Seconds to wait before retrying","schema":{"type":"integer"}}}},"Unavailable":{"description":"The se\#
+        rver is loading its initial state, stalled or overloaded, or its store is rejecting writes","content":{"applic\#
+        ation/json":{"schema":{"$ref":"#/components/schemas/Error"}}}}},"schemas":{"Error":{"type":"object","descripti\#
+        on":"An error response","required":["Error","detail"],"properties":{"Error":{"type":"string","description":"A \#
+        summary; the same text as Amalgam8 where Amalgam8 has this error"},"detail":{"type":"string","description":"Th\#
+        e specific cause"}}},"Names":{"type":"array","items":{"type":"string"}},"Update":{"type":"object","description\#
+        ":"The request body that replaces an instance","required":["service_name","endpoint"],"properties":{"service_n\#
+        ame":{"type":"string","minLength":1,"maxLength":64,"description":"Service name"},"endpoint":{"type":"object","\#
+        description":"The address of the instance","required":["type","value"],"properties":{"type":{"enum":["tcp","ud\#
+        p","http","https","user"]},"value":{"type":"string","minLength":1,"maxLength":128,"description":"HOST:PORT or \#
+        a URL. Any other text is stored but does not resolve"}}},"ttl":{"type":["integer","null"],"minimum":0,"maximum\#
+        ":4294967295,"description":"The lease in seconds (not the DNS TTL), clamped to --lease-min and --lease-max. 0 \#
+        or absent selects --lease-default"},"status":{"type":["string","null"],"pattern":"^([Uu][Pp]|[Ss][Tt][Aa][Rr][\#
+        Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$","description":"UP (the default), STARTI\#
+        NG or OUT_OF_SERVICE. Only UP instances resolve"},"tags":{"type":["array","null"],"maxItems":64,"items":{"type\#
+        ":["string","null"]},"description":"Tags, which can be used in DNS names and as filters"},"metadata":{"descrip\#
+        tion":"Any JSON value of up to 1,024 bytes"},"lease":{"anyOf":[{"type":["integer","null"],"minimum":0,"maximum\#
+        ":4294967295},{"enum":["never",""]}],"description":"The lease in seconds, like ttl; if both are non-zero they \#
+        must be equal. never registers a permanent instance and overrides ttl"},"priority":{"type":["integer","null"],\#
+        "minimum":0,"maximum":65535,"description":"SRV priority; 0 selects the server default"},"weight":{"type":["int\#
+        eger","null"],"minimum":0,"maximum":65535,"description":"SRV weight; 0 is treated as 100"},"text":{"type":["st\#
+        ring","null"],"maxLength":1024,"description":"Content of the TXT record"},"ttl_answer":{"type":["integer","nul\#
+        l"],"minimum":0,"maximum":2147483647,"description":"DNS TTL in seconds; 0 selects the server default"}},"examp\#
+        le":{"service_name":"web","endpoint":{"type":"http","value":"10.0.0.7:8001"},"ttl":60}},"Registration":{"type"\#
+        :"object","description":"The request body that registers an instance","required":["service_name","endpoint"],"\#
+        properties":{"service_name":{"type":"string","minLength":1,"maxLength":64,"description":"Service name"},"endpo\#
+        int":{"type":"object","description":"The address of the instance","required":["type","value"],"properties":{"t\#
+        ype":{"enum":["tcp","udp","http","https","user"]},"value":{"type":"string","minLength":1,"maxLength":128,"desc\#
+        ription":"HOST:PORT or a URL. Any other text is stored but does not resolve"}}},"ttl":{"type":["integer","null\#
+        "],"minimum":0,"maximum":4294967295,"description":"The lease in seconds (not the DNS TTL), clamped to --lease-\#
+        min and --lease-max. 0 or absent selects --lease-default"},"status":{"type":["string","null"],"pattern":"^([Uu\#
+        ][Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$","description":"U\#
+        P (the default), STARTING or OUT_OF_SERVICE. Only UP instances resolve"},"tags":{"type":["array","null"],"maxI\#
+        tems":64,"items":{"type":["string","null"]},"description":"Tags, which can be used in DNS names and as filters\#
+        "},"metadata":{"description":"Any JSON value of up to 1,024 bytes"},"lease":{"anyOf":[{"type":["integer","null\#
+        "],"minimum":0,"maximum":4294967295},{"enum":["never",""]}],"description":"The lease in seconds, like ttl; if \#
+        both are non-zero they must be equal. never registers a permanent instance and overrides ttl"},"priority":{"ty\#
+        pe":["integer","null"],"minimum":0,"maximum":65535,"description":"SRV priority; 0 selects the server default"}\#
+        ,"weight":{"type":["integer","null"],"minimum":0,"maximum":65535,"description":"SRV weight; 0 is treated as 10\#
+        0"},"text":{"type":["string","null"],"maxLength":1024,"description":"Content of the TXT record"},"ttl_answer":\#
+        {"type":["integer","null"],"minimum":0,"maximum":2147483647,"description":"DNS TTL in seconds; 0 selects the s\#
+        erver default"},"instance_id":{"type":["string","null"],"maxLength":255,"description":"Instance ID; derived fr\#
+        om the service name and endpoint if absent"}},"example":{"service_name":"web","instance_id":"i1","endpoint":{"\#
+        type":"http","value":"10.0.0.7:8000"},"tags":["v1"],"ttl":60}},"Registered":{"type":"object","description":"Th\#
+        e result of a registration","additionalProperties":false,"required":["id","links"],"properties":{"id":{"type":\#
+        "string"},"ttl":{"type":"integer","description":"The lease in seconds; absent for a permanent instance"},"link\#
+        s":{"type":"object","additionalProperties":false,"required":["self","heartbeat"],"properties":{"self":{"type":\#
+        "string"},"heartbeat":{"type":"string"}}},"dns":{"type":"boolean","description":"Whether the instance resolves\#
+        ; present only if it does not resolve under its service name"},"dns_reason":{"type":"string","description":"Wh\#
+        y the instance does not resolve"},"dns_names":{"$ref":"#/components/schemas/Names"}}},"Instance":{"type":"obje\#
+        ct","description":"A registered instance","additionalProperties":false,"required":["id","endpoint"],"propertie\#
+        s":{"id":{"type":"string"},"service_name":{"type":"string"},"endpoint":{"type":"object","additionalProperties"\#
+        :false,"required":["type","value"],"properties":{"type":{"type":"string"},"value":{"type":"string"}}},"ttl":{"\#
+        type":"integer","description":"The lease in seconds; absent for a permanent instance"},"status":{"type":"strin\#
+        g"},"metadata":{},"last_heartbeat":{"type":"string","description":"RFC 3339 time; 0001-01-01T00:00:00Z for an \#
+        instance without heartbeats"},"tags":{"type":"array","items":{"type":"string"}},"priority":{"type":"integer"},\#
+        "weight":{"type":"integer"},"text":{"type":"string"},"ttl_answer":{"type":"integer"},"key":{"type":"string","d\#
+        escription":"The key of the instance in the etcd API"},"source":{"type":"string","description":"The API or sou\#
+        rce that registered the instance; returned only if requested in fields"},"dns":{"type":"boolean","description"\#
+        :"Whether the instance resolves"},"dns_reason":{"type":"string","description":"Why the instance does not resol\#
+        ve"},"dns_names":{"$ref":"#/components/schemas/Names"}}},"Definition":{"type":"object","description":"A servic\#
+        e definition. It may contain any additional fields","properties":{"content_hash":{"type":["string","null"]},"d\#
+        ocker_hash":{"type":["string","null"],"description":"Container image reference"},"requirements":{"type":["obje\#
+        ct","null"],"properties":{"cpu":{"type":["number","null"]},"memory":{"type":["number","null"]},"network":{"typ\#
+        e":["object","null"],"properties":{"soft":{"type":["object","null"],"properties":{"rtt":{"type":["number","nul\#
+        l"],"description":"Round-trip time in milliseconds"}}},"hard":{"type":["object","null"],"properties":{"rtt":{"\#
+        type":["number","null"],"description":"Round-trip time in milliseconds"}}}}}}}},"example":{"content_hash":"Qm1\#
+        ","docker_hash":"team/web@sha256:1f","requirements":{"network":{"soft":{"rtt":20}},"cpu":2}}},"Record":{"type"\#
+        :"object","description":"A DNS record, with its data in zone file format","additionalProperties":false,"requir\#
+        ed":["name","type","ttl","data"],"properties":{"name":{"type":"string"},"type":{"type":"string"},"ttl":{"type"\#
+        :"integer"},"data":{"type":"string"}}},"Answer":{"type":"object","description":"A DNS response with an explana\#
+        tion","additionalProperties":false,"required":["name","type","rcode","authoritative","truncated","source","ans\#
+        wers","authority","additional","why"],"properties":{"name":{"type":"string","description":"The queried name, w\#
+        ith a trailing dot"},"type":{"type":"string"},"rcode":{"type":"string","description":"NOERROR, NXDOMAIN, REFUS\#
+        ED, SERVFAIL, \u2026"},"authoritative":{"type":"boolean"},"truncated":{"type":"boolean","description":"Whether\#
+         some records were omitted"},"source":{"enum":["registry","zone","forward","cache","local","none"],"descriptio\#
+        n":"Origin of the response: registered instances (registry), a zone file (zone), an upstream server (forward),\#
+         the forwarding cache (cache), a built-in name (local), or none if the query was refused or failed"},"answers"\#
+        :{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"authority":{"type":"array","items":{"$ref":"\#
+        #/components/schemas/Record"}},"additional":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"w\#
+        hy":{"type":"array","items":{"$ref":"#/components/schemas/Reason"}}},"example":{"name":"web.skydns.local.","ty\#
+        pe":"A","rcode":"NOERROR","authoritative":true,"truncated":false,"source":"registry","answers":[{"name":"web.s\#
+        kydns.local.","type":"A","ttl":60,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[{"what":"domain","\#
+        text":"web.skydns.local is in the domain skydns.local, which is served from the registry."},{"what":"instance"\#
+        ,"text":"web/i1 answers as an instance of the service; its TTL of 60 s is what its lease has left.","key":"/sk\#
+        ydns/local/skydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","description":"One step of t\#
+        he explanation","additionalProperties":false,"required":["what","text"],"properties":{"what":{"enum":["domain"\#
+        ,"name","instance","left_out","record","alias","part","ttl","forward","access","nothing"],"description":"The t\#
+        opic: the domain or zone (domain), the meaning of the name (name), an included instance (instance), an omitted\#
+         instance (left_out), zone file records (record), a CNAME (alias), a subset of a large result (part), the TTL \#
+        (ttl), upstream servers (forward), access rules (access), or why there are no records (nothing)"},"text":{"typ\#
+        e":"string","description":"A human-readable explanation"},"key":{"type":"string","description":"Key of the ins\#
+        tance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},"Uptime":{"type":"object","additionalPr\#
+        operties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"object","additionalProperties":false,"re\#
+        quired":["healthy","properties"],"properties":{"healthy":{"type":"boolean"},"properties":{"type":"object","add\#
+        itionalProperties":false,"required":["uptime","load_1m","load_5m","load_15m","build_version","build_revision",\#
+        "build_date","build_goversion"],"properties":{"uptime":{"type":"string","description":"A duration such as 1h2m\#
+        3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"type":"number"},"build_version":{"ty\#
+        pe":"string"},"build_revision":{"type":"string"},"build_date":{"type":"string"},"build_goversion":{"type":"str\#
+        ing","description":"The Swift compiler version"}}}}}}},"Readiness":{"type":"object","additionalProperties":fal\#
+        se,"required":["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type":"array","items":{\#
+        "type":"string"},"description":"Why the server is not ready"},"degraded":{"type":"array","items":{"type":"stri\#
+        ng"},"description":"Problems that do not affect readiness"}}},"Status":{"type":"object","additionalProperties"\#
+        :false,"required":["node","version","ready","not_ready","uptime_seconds","revision","facts","counts","figures"\#
+        ,"degraded","warnings"],"properties":{"node":{"type":"string"},"version":{"type":"string"},"ready":{"type":"bo\#
+        olean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"integer"},"revision":\#
+        {"type":"integer"},"facts":{"type":"object","additionalProperties":{"type":"string"}},"counts":{"type":"object\#
+        ","additionalProperties":{"type":"integer"},"description":"Numbers of services, instances, leases and other en\#
+        tries"},"figures":{"type":"object","additionalProperties":{"type":["number","null"]},"description":"Other metr\#
+        ics, such as queries per second and the number of members"},"degraded":{"type":"array","items":{"type":"object\#
+        ","additionalProperties":false,"required":["what","why"],"properties":{"what":{"type":"string"},"why":{"type":\#
+        "string"}}}},"warnings":{"type":"array","items":{"type":"string"},"description":"Settings that are risky or ha\#
+        ve no effect"}}},"Source":{"type":"object","description":"A source that regdns discovers services from","addit\#
+        ionalProperties":false,"required":["source","place","state","writer","things","registrations","entries","compl\#
+        aints","counts"],"properties":{"source":{"type":"string"},"place":{"type":"string"},"state":{"enum":["connecti\#
+        ng","connected","lost"]},"problem":{"type":"string"},"writer":{"type":"boolean","description":"Whether this no\#
+        de writes the instances of this source to the registry"},"last_list":{"type":"string"},"things":{"type":"integ\#
+        er","description":"Number of objects in the source, such as files or containers"},"registrations":{"type":"int\#
+        eger"},"entries":{"type":"integer"},"complaints":{"type":"array","items":{"type":"string"}},"counts":{"type":"\#
+        object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","description":"The URNs of the SS\#
+        DP devices to register, in the format of RackHD's registry.json","required":["ssdp"],"properties":{"ssdp":{"ty\#
+        pe":"object","required":["tags"],"properties":{"tags":{"type":"object","description":"URNs by tag; each URN be\#
+        longs to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"type":"ar\#
+        ray","items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackH\#
+        D":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperties":false,"requir\#
+        ed":["name","address","state","role","version","ready","rtt_ms","since","incarnation","self","metadata"],"prop\#
+        erties":{"name":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspect","dead","left"\#
+        ]},"role":{"type":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"rtt_ms":{"type":[\#
+        "number","null"]},"since":{"type":"string","description":"RFC 3339 time of the last state change"},"incarnatio\#
+        n":{"type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProperties":{"type":"st\#
+        ring"}},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":false,"required":["p\#
+        hase","origin","context_hash","entries_hash","origins","peers","queues"],"properties":{"phase":{"type":"string\#
+        "},"origin":{"type":"string"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"origins":{"ty\#
+        pe":"array","items":{"type":"object","additionalProperties":false,"required":["origin","head","floor","gaps","\#
+        hash"],"properties":{"origin":{"type":"string"},"head":{"type":"integer"},"floor":{"type":"integer"},"gaps":{"\#
+        type":"integer"},"hash":{"type":"string"}}}},"peers":{"type":"array","items":{"type":"object","additionalPrope\#
+        rties":false,"required":["name","agreed"],"properties":{"name":{"type":"string"},"agreed":{"type":["string","n\#
+        ull"]}}}},"queues":{"type":"object","additionalProperties":{"type":"integer"}}}},"Verification":{"type":"objec\#
+        t","additionalProperties":false,"required":["equal","context_hash","entries_hash","members"],"properties":{"eq\#
+        ual":{"type":"boolean"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"members":{"type":"a\#
+        rray","items":{"type":"object","additionalProperties":false,"required":["name","verdict"],"properties":{"name"\#
+        :{"type":"string"},"verdict":{"enum":["equal","behind","diverged","silent"]},"context_hash":{"type":"string"},\#
+        "entries_hash":{"type":"string"}}}}}},"Keys":{"type":"object","additionalProperties":false,"required":["encryp\#
+        ted","epoch","kept","keys"],"properties":{"encrypted":{"type":"boolean"},"epoch":{"type":"integer","descriptio\#
+        n":"Index of the current key derived from the passphrase"},"kept":{"type":"boolean","description":"Whether the\#
+         keys are persisted across a restart"},"warning":{"type":"string"},"keys":{"type":"array","items":{"type":"obj\#
+        ect","additionalProperties":false,"required":["kind","fingerprint","primary"],"properties":{"kind":{"enum":["k\#
+        ey","passphrase"]},"fingerprint":{"type":"string"},"primary":{"type":"boolean"}}}}}},"GossipKey":{"type":"obje\#
+        ct","required":["key"],"properties":{"key":{"type":"string","description":"16, 24 or 32 bytes in base64","patt\#
+        ern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg\#
+        =="}}}}}
         """#
 }

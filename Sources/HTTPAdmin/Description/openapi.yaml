@@ -1,29 +1,31 @@
-# The description of the native API. scripts/describe-api.py writes it into the binary and into docs/reference/http-api-routes.md.
-# What begins with x- is shared here, and is in neither.
+# The OpenAPI description of the HTTP API. scripts/describe-api.py embeds it in the binary and generates
+# docs/reference/http-api-routes.md from it. Top-level x- keys only hold YAML anchors and are removed from both.
 openapi: 3.1.0
 info:
   title: regdns
   version: v1
-  summary: Registry of services that the DNS answers from.
+  summary: A service registry with a built-in DNS server.
   description: >-
-    Register services, keep them alive by heartbeats, find them, and see what the DNS answers. The API is that of
-    Amalgam8's registry with additions. Bodies are JSON in UTF-8; bounds of texts count octets. Names of members are read
-    in any letter case, null is as if a member was not there, and unknown members are ignored.
+    Register service instances, renew their leases with heartbeats, and look them up. The API is a superset of the
+    Amalgam8 registry API. Bodies are JSON in UTF-8, and length limits count bytes. In request bodies, field names are
+    case-insensitive, null is the same as an absent field, and unknown fields are ignored. With the operator token, the
+    X-Regdns-Namespace header selects the namespace.
   license: {name: See the repository}
 servers:
-  - {url: /, description: 'The port of --http'}
+  - {url: /, description: 'The HTTP port (--http)'}
 tags:
-  - {name: instances, description: 'Register, keep alive, find and delete instances of services'}
-  - {name: services, description: 'What runs under which name'}
-  - {name: lookup, description: 'What the DNS answers and why'}
-  - {name: definitions, description: 'What a service is beside where it runs'}
+  - {name: instances, description: 'Register, renew, list and deregister service instances'}
+  - {name: services, description: 'List services and watch them for changes'}
+  - {name: lookup, description: 'Resolve a name and explain the result'}
+  - {name: definitions, description: 'Per-service documents that exist independently of instances'}
   - {name: transfer, description: 'Export and import everything in a namespace'}
-  - {name: operations, description: 'Whether the server is alive, ready and well'}
-  - {name: sources, description: 'Services that do not register themselves'}
-  - {name: cluster, description: 'Members, keys and data of the cluster; without --gossip each call answers 409'}
+  - {name: operations, description: 'Liveness, readiness, status and metrics'}
+  - {name: sources, description: 'Sources that regdns discovers services from'}
+  - {name: cluster, description: 'Cluster membership, gossip keys and replication state. Without --gossip, these routes return 409'}
 security:
   - {}
   - token: []
+  - operators: []
 
 x-any: &any
   '400': {$ref: '#/components/responses/Malformed'}
@@ -67,17 +69,17 @@ paths:
       tags: [instances]
       summary: List instances
       description: >-
-        Without any filter but fields, instances that are STARTING or OUT_OF_SERVICE are left out.
+        If the request has no filter (fields is not a filter), STARTING and OUT_OF_SERVICE instances are omitted.
       parameters:
-        - {name: id, in: query, description: 'Only the one with this id', schema: {type: string}}
-        - {name: service_name, in: query, description: 'Only those of this service', schema: {type: string}, example: web}
-        - {name: status, in: query, description: 'Only those with this status; ALL for every one', schema: {type: string}, example: ALL}
-        - {name: tags, in: query, description: 'Only those with all of these tags, separated by commas', schema: {type: string}, example: v1}
+        - {name: id, in: query, description: 'Filter by instance ID', schema: {type: string}}
+        - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}, example: web}
+        - {name: status, in: query, description: 'Filter by status; ALL matches every status', schema: {type: string}, example: ALL}
+        - {name: tags, in: query, description: 'Comma-separated tags; an instance must have all of them', schema: {type: string}, example: v1}
         - $ref: '#/components/parameters/fields'
       responses:
         <<: *tenant
         '200':
-          description: The instances
+          description: The matching instances
           content:
             application/json:
               schema:
@@ -90,13 +92,13 @@ paths:
       tags: [instances]
       summary: Register an instance
       description: >-
-        What was registered under the id before is replaced. Without instance_id the id is made from service and endpoint.
+        Replaces any instance with the same ID. Without instance_id, the ID is derived from the service name and endpoint.
       requestBody: *registration
       responses:
         <<: *tenant
         '201':
-          description: It is registered, and the DNS answers it
-          headers: {Location: {description: 'Where the instance is', schema: {type: string}}}
+          description: The instance is registered
+          headers: {Location: {description: 'URL of the instance', schema: {type: string}}}
           content: {application/json: {schema: {$ref: '#/components/schemas/Registered'}}}
           links:
             renew: {operationId: Renew, parameters: {id: '$response.body#/id'}}
@@ -109,7 +111,7 @@ paths:
     get:
       operationId: GetInstance
       tags: [instances]
-      summary: Show an instance
+      summary: Get an instance
       parameters:
         - $ref: '#/components/parameters/fields'
       responses:
@@ -122,12 +124,12 @@ paths:
       operationId: Update
       tags: [instances]
       summary: Replace an instance
-      description: An instance_id in the body must be that of the path.
+      description: If the body has an instance_id, it must match the ID in the path.
       requestBody: *update
       responses:
         <<: *tenant
         '200':
-          description: It is replaced, and its lease begins anew
+          description: The instance is replaced and its lease restarts
           content: {application/json: {schema: {$ref: '#/components/schemas/Registered'}}}
         '403': {$ref: '#/components/responses/Full'}
         '409': {$ref: '#/components/responses/Conflict'}
@@ -147,7 +149,7 @@ paths:
       operationId: Renew
       tags: [instances]
       summary: Renew the lease of an instance
-      description: After 410 the instance has to be registered again.
+      description: After a 410 response, register the instance again.
       responses:
         <<: *tenant
         '200': {$ref: '#/components/responses/Done'}
@@ -159,8 +161,8 @@ paths:
       tags: [instances]
       summary: Renew the leases of many instances
       description: >-
-        For agents that keep many instances alive. Ids that no instance has are in the answer, and the others are renewed
-        all the same; after 503 all can be sent again.
+        Renews up to 1,000 leases in one request. Unknown IDs are listed in the response and do not affect the others.
+        The request is safe to retry after a 503.
       requestBody:
         required: true
         content:
@@ -169,12 +171,12 @@ paths:
               type: object
               required: [ids]
               properties:
-                ids: {type: array, maxItems: 1000, items: {type: [string, 'null']}, description: 'Of the instances'}
+                ids: {type: array, maxItems: 1000, items: {type: [string, 'null']}, description: 'Instance IDs'}
             example: {ids: [web-1, web-2]}
       responses:
         <<: *tenant
         '200':
-          description: What is there is renewed
+          description: All existing instances are renewed
           content:
             application/json:
               schema:
@@ -182,8 +184,8 @@ paths:
                 additionalProperties: false
                 required: [renewed, gone]
                 properties:
-                  renewed: {type: integer, description: 'How many have their whole lease again'}
-                  gone: {type: array, items: {type: string}, description: 'Ids that have to be registered again'}
+                  renewed: {type: integer, description: 'Number of renewed leases'}
+                  gone: {type: array, items: {type: string}, description: 'IDs that no longer exist and must be registered again'}
   /api/v1/services:
     get:
       operationId: ListServices
@@ -192,7 +194,7 @@ paths:
       responses:
         <<: *tenant
         '200':
-          description: The names
+          description: The service names
           content:
             application/json:
               schema:
@@ -203,7 +205,7 @@ paths:
                   services: {type: array, items: {type: string}}
                   dns_names:
                     type: object
-                    description: By service, the names in the DNS that do not begin with the name as it was registered
+                    description: DNS names of the services whose DNS name differs from the registered name
                     additionalProperties: {$ref: '#/components/schemas/Names'}
   /api/v1/services/{name}:
     get:
@@ -211,11 +213,11 @@ paths:
       tags: [services]
       summary: List the instances of a service
       parameters:
-        - {name: name, in: path, required: true, description: 'Name of the service', schema: {type: string, minLength: 1}, example: web}
+        - {name: name, in: path, required: true, description: 'Service name', schema: {type: string, minLength: 1}, example: web}
       responses:
         <<: *tenant
         '200':
-          description: All instances, whatever their status
+          description: All instances of the service, in any status
           content:
             application/json:
               schema:
@@ -230,13 +232,14 @@ paths:
     get:
       operationId: Events
       tags: [services]
-      summary: Follow what changes
+      summary: Watch for changes
       description: >-
-        Server-sent events: ready, then registered, updated, deregistered and expired, each with the instance and the
-        revision. After compacted, list again. A comment comes at least every 15 s.
+        Streams server-sent events. The first is ready; registered, updated, deregistered and expired events follow, each
+        with the instance and the revision. A compacted event means that changes were missed, so list the instances again.
+        An idle stream carries a comment at least every 15 seconds.
       parameters:
-        - {name: service_name, in: query, description: 'Only those of this service', schema: {type: string}}
-        - {name: Last-Event-ID, in: header, description: 'The revision after which it goes on', schema: {type: string, pattern: '^[0-9]{0,18}$'}}
+        - {name: service_name, in: query, description: 'Filter by service name', schema: {type: string}}
+        - {name: Last-Event-ID, in: header, description: 'Resume after this revision', schema: {type: string, pattern: '^[0-9]{0,18}$'}}
       responses:
         <<: *tenant
         '200': {$ref: '#/components/responses/Stream'}
@@ -244,12 +247,12 @@ paths:
     get:
       operationId: ListSkipped
       tags: [services]
-      summary: List keys that the DNS cannot use
-      description: Values that etcd's clients wrote where services lie, and that are none.
+      summary: List keys that are not valid service records
+      description: These are values that etcd clients wrote under the SkyDNS prefix and that regdns cannot resolve.
       responses:
         <<: *tenant
         '200':
-          description: The keys, each with the reason
+          description: The keys and the reason each is skipped
           content:
             application/json:
               schema:
@@ -268,15 +271,15 @@ paths:
     get:
       operationId: Lookup
       tags: [lookup]
-      summary: Ask the DNS, and why
+      summary: Resolve a name and explain the result
       description: >-
-        The answer is what the DNS says over TCP to the clients of your namespace. The reasons are sentences for people;
-        programs tell them apart by what they are about.
+        Returns the response that a DNS client of your namespace would get over TCP, with an explanation. The text of
+        each reason is for people and may change; programs should use its what field.
       parameters:
         - name: name
           in: query
           required: true
-          description: A domain name, or an address, which stands for its reverse name
+          description: A domain name, or an IP address for a reverse lookup
           schema:
             type: string
             maxLength: 253
@@ -284,13 +287,13 @@ paths:
           example: web.skydns.local
         - name: type
           in: query
-          description: 'The type of the records, A when nothing is said, PTR for an address'
+          description: 'Record type; the default is A, or PTR for an IP address'
           schema: {type: string, pattern: x-record-types}
           example: SRV
       responses:
         <<: *tenant
         '200':
-          description: The answer and its reasons
+          description: The DNS response and its explanation
           content: {application/json: {schema: {$ref: '#/components/schemas/Answer'}}}
   /api/v1/definitions:
     get:
@@ -298,11 +301,11 @@ paths:
       tags: [definitions]
       summary: List definitions
       parameters:
-        - {name: after, in: query, description: 'Goes on behind this name', schema: {type: string}}
+        - {name: after, in: query, description: 'Start after this service name', schema: {type: string}}
       responses:
         <<: *tenant
         '200':
-          description: 'The definitions by service; next has the last name when there are more'
+          description: 'Definitions by service name. If there are more, pass next as the after parameter'
           content:
             application/json:
               schema:
@@ -317,23 +320,23 @@ paths:
       - name: service
         in: path
         required: true
-        description: Name of the service
+        description: Service name
         schema: {type: string, minLength: 1, maxLength: 64}
         example: web
     get:
       operationId: GetDefinition
       tags: [definitions]
-      summary: Show the definition of a service
+      summary: Get the definition of a service
       responses:
         <<: *tenant
         '200':
-          description: 'The definition, octet for octet as it was put'
+          description: 'The definition, exactly as it was stored'
           content: {application/json: {schema: {$ref: '#/components/schemas/Definition'}}}
         '404': {$ref: '#/components/responses/NotFound'}
     put:
       operationId: Define
       tags: [definitions]
-      summary: Define a service
+      summary: Create or replace the definition of a service
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Definition'}}}
@@ -379,7 +382,7 @@ paths:
           application/json:
             schema:
               type: object
-              description: An entry
+              description: One export entry
               properties:
                 instance: {description: 'An instance, with its other fields in details'}
                 key: {description: 'A key, with its value in value or value_base64'}
@@ -396,24 +399,24 @@ paths:
     get:
       operationId: Uptime
       tags: [operations]
-      summary: Show uptime, load and build
+      summary: Get uptime, load averages and build information
       security: []
       responses:
         <<: *any
         '200':
-          description: Amalgam8's health page
+          description: The health report in Amalgam8's format
           content: {application/json: {schema: {$ref: '#/components/schemas/Uptime'}}}
   /healthz:
     get: &health
       operationId: Health
       tags: [operations]
-      summary: Whether the server is alive
-      description: 503 names what hangs; a restart helps then.
+      summary: Check liveness
+      description: A 503 response lists the components that are stalled; restart the server.
       security: []
       responses:
         <<: *any
         '200':
-          description: 'It is, and this is what it runs on'
+          description: 'The server is alive; the other fields describe its configuration'
           content:
             application/json:
               schema:
@@ -421,75 +424,75 @@ paths:
                 required: [status, node]
                 properties: {status: {const: alive}, node: {type: string}}
                 additionalProperties: {type: string}
-    head: {<<: *health, operationId: HealthHead, summary: 'The same without a body'}
+    head: {<<: *health, operationId: HealthHead, summary: 'Same as GET, without a response body'}
   /readyz:
     get: &ready
       operationId: Ready
       tags: [operations]
-      summary: Whether the server is ready
-      description: 503 has the reasons why it is not.
+      summary: Check readiness
+      description: A 503 response lists the reasons why the server is not ready.
       security: []
       responses:
         <<: *any
         '200':
-          description: It is
+          description: The server is ready
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
         '503':
-          description: 'It is not, or it hangs'
+          description: 'The server is not ready, or is stalled'
           content:
             application/json:
               schema:
                 anyOf: [{$ref: '#/components/schemas/Readiness'}, {$ref: '#/components/schemas/Error'}]
-    head: {<<: *ready, operationId: ReadyHead, summary: 'The same without a body'}
+    head: {<<: *ready, operationId: ReadyHead, summary: 'Same as GET, without a response body'}
   /metrics:
     get: &metrics
       operationId: Metrics
       tags: [operations]
-      summary: Figures for Prometheus
+      summary: Get Prometheus metrics
       security: *for-operators
       responses:
         <<: *operators
         '200':
-          description: The figures
+          description: Metrics in the Prometheus text format
           content: {text/plain: {schema: {type: string}}}
-    head: {<<: *metrics, operationId: MetricsHead, summary: 'The same without a body'}
+    head: {<<: *metrics, operationId: MetricsHead, summary: 'Same as GET, without a response body'}
   /openapi.json:
     get: &description
       operationId: Description
       tags: [operations]
-      summary: This description
+      summary: Get this OpenAPI document
       security: []
       parameters:
-        - {name: If-None-Match, in: header, description: 'The ETag of a copy', schema: {type: string}}
+        - {name: If-None-Match, in: header, description: 'ETag of a cached copy', schema: {type: string}}
       responses:
         <<: *any
         '200':
-          description: The description
-          headers: {ETag: {required: true, description: 'Changes with the description', schema: {type: string}}}
+          description: The OpenAPI document
+          headers: {ETag: {required: true, description: 'Changes whenever the document changes', schema: {type: string}}}
           content: {application/json: {schema: {type: object}}}
-        '304': {description: 'The copy is still good'}
-    head: {<<: *description, operationId: DescriptionHead, summary: 'The same without a body'}
+        '304': {description: 'The cached copy is current'}
+    head: {<<: *description, operationId: DescriptionHead, summary: 'Same as GET, without a response body'}
   /api/v1/status:
     get:
       operationId: Status
       tags: [operations]
-      summary: 'Show counts, facts and what is wrong'
+      summary: 'Get the status of this node'
       security: *for-operators
       responses:
         <<: *operators
         '200':
-          description: The server's account of itself
+          description: Counts, configuration, problems and warnings
           content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
   /api/v1/sources:
     get:
       operationId: Sources
       tags: [sources]
-      summary: Show the sources in which services are found
+      summary: List discovery sources
       security: *for-operators
       responses:
         <<: *operators
         '200':
-          description: The sources
+          description: The state of each source
           content:
             application/json:
               schema:
@@ -498,11 +501,11 @@ paths:
                 required: [sources]
                 properties: {sources: {type: array, items: {$ref: '#/components/schemas/Source'}}}
   /api/v1/sources/ssdp/urns:
-    description: Served where --catalog-ssdp is given.
+    description: Available only with --catalog-ssdp.
     get:
       operationId: SSDPURNs
       tags: [sources]
-      summary: Show which devices count
+      summary: List the URNs of the SSDP devices to register
       security: *for-operators
       responses:
         <<: *operators
@@ -513,7 +516,7 @@ paths:
     put:
       operationId: SetSSDPURNs
       tags: [sources]
-      summary: Set which devices count
+      summary: Replace the URN list
       security: *for-operators
       requestBody: &urns-body
         required: true
@@ -526,18 +529,18 @@ paths:
     post:
       operationId: AddSSDPURNs
       tags: [sources]
-      summary: Add devices to those that count
+      summary: Add URNs to the list
       security: *for-operators
       requestBody: *urns-body
       responses: *urns-responses
     delete:
       operationId: ForgetSSDPURNs
       tags: [sources]
-      summary: Go back to the list of the node's file
+      summary: Reset the URN list to the contents of the node's file
       security: *for-operators
       responses: *urns-responses
   /api/v1/sources/ssdp/urns/{urn}:
-    description: Served where --catalog-ssdp is given.
+    description: Available only with --catalog-ssdp.
     delete:
       operationId: RemoveSSDPURN
       tags: [sources]
@@ -550,12 +553,12 @@ paths:
     get:
       operationId: ClusterMembers
       tags: [cluster]
-      summary: List the members
+      summary: List cluster members
       security: *for-operators
       responses:
         <<: *cluster
         '200':
-          description: All that are known
+          description: All members that this node knows
           content:
             application/json:
               schema:
@@ -567,29 +570,29 @@ paths:
     get:
       operationId: ClusterSync
       tags: [cluster]
-      summary: Show how far this node agrees with the others
+      summary: Get this node's replication state
       security: *for-operators
       responses:
         <<: *cluster
         '200':
-          description: What it has of everybody's registrations
+          description: Replication progress by origin and by peer
           content: {application/json: {schema: {$ref: '#/components/schemas/Sync'}}}
   /api/v1/cluster/verify:
     post:
       operationId: ClusterVerify
       tags: [cluster]
-      summary: Compare with what all members have now
+      summary: Compare this node's data with every other member's
       security: *for-operators
       responses:
         <<: *cluster
         '200':
-          description: A verdict on each member
+          description: The result for each member
           content: {application/json: {schema: {$ref: '#/components/schemas/Verification'}}}
   /api/v1/cluster/events:
     get:
       operationId: ClusterEvents
       tags: [cluster]
-      summary: Follow what happens to the members
+      summary: Watch membership events
       security: *for-operators
       responses:
         <<: *cluster
@@ -598,7 +601,7 @@ paths:
     post:
       operationId: ClusterJoin
       tags: [cluster]
-      summary: Join members
+      summary: Join a cluster
       security: *for-operators
       requestBody:
         required: true
@@ -608,12 +611,12 @@ paths:
               type: object
               required: [addresses]
               properties:
-                addresses: {type: array, minItems: 1, maxItems: 64, items: {type: string}, description: 'HOST:PORT of their gossip'}
+                addresses: {type: array, minItems: 1, maxItems: 64, items: {type: string}, description: 'Gossip addresses of existing members, as HOST:PORT'}
             example: {addresses: ['10.0.0.2:7946']}
       responses:
         <<: *cluster
         '200': &joined
-          description: 'How many addresses were dialled, and which answered'
+          description: 'The number of addresses tried, and those that responded'
           content:
             application/json:
               schema:
@@ -625,27 +628,27 @@ paths:
                   joined: {type: array, items: {type: string}}
                   Error: {type: string}
                   detail: {type: string}
-        '502': {<<: *joined, description: 'Nobody answered'}
+        '502': {<<: *joined, description: 'No address responded'}
   /api/v1/cluster/leave:
     post:
       operationId: ClusterLeave
       tags: [cluster]
       summary: Leave the cluster
-      description: The node serves on, alone.
+      description: The node continues to serve as a standalone server.
       security: *for-operators
       responses: &told
         <<: *cluster
         '200':
-          description: Done
+          description: Success
           content: {application/json: {schema: {type: object, additionalProperties: false}}}
   /api/v1/cluster/force-leave/{node}:
     post:
       operationId: ClusterForceLeave
       tags: [cluster]
-      summary: Give up a dead member
+      summary: Remove a failed member
       security: *for-operators
       parameters:
-        - {name: node, in: path, required: true, description: 'Name of the member', schema: {type: string, minLength: 1}}
+        - {name: node, in: path, required: true, description: 'Member name', schema: {type: string, minLength: 1}}
       responses:
         <<: *told
         '404': {$ref: '#/components/responses/NotFound'}
@@ -653,18 +656,18 @@ paths:
     get:
       operationId: ClusterKeys
       tags: [cluster]
-      summary: Show the fingerprints of the gossip's keys
+      summary: List gossip key fingerprints
       security: *for-operators
       responses: &keys
         <<: *cluster
         '200':
-          description: 'The keys, never a key itself'
+          description: 'The key fingerprints; the keys themselves are never returned'
           content: {application/json: {schema: {$ref: '#/components/schemas/Keys'}}}
   /api/v1/cluster/keys/install:
     post:
       operationId: ClusterKeysInstall
       tags: [cluster]
-      summary: 'Rotate, first step: all members take the key'
+      summary: 'Install a gossip key on all members (rotation step 1)'
       security: *for-operators
       requestBody: *key
       responses: *keys
@@ -672,7 +675,7 @@ paths:
     post:
       operationId: ClusterKeysUse
       tags: [cluster]
-      summary: 'Rotate, second step: all members encrypt with the key'
+      summary: 'Make a key the primary key on all members (rotation step 2)'
       security: *for-operators
       requestBody: *key
       responses: *keys
@@ -680,7 +683,7 @@ paths:
     post:
       operationId: ClusterKeysRemove
       tags: [cluster]
-      summary: 'Rotate, last step: all members forget a key'
+      summary: 'Remove a gossip key from all members (rotation step 3)'
       security: *for-operators
       requestBody: *key
       responses: *keys
@@ -688,12 +691,12 @@ paths:
     post:
       operationId: ClusterKeysRotate
       tags: [cluster]
-      summary: Go on to the next key of the passphrase
+      summary: Rotate to the next key derived from the passphrase
       security: *for-operators
       responses:
         <<: *cluster
         '200':
-          description: The number of the key
+          description: The new key epoch
           content:
             application/json:
               schema: {type: object, additionalProperties: false, required: [epoch], properties: {epoch: {type: integer}}}
@@ -701,19 +704,19 @@ paths:
     get:
       operationId: ClusterPreserves
       tags: [cluster]
-      summary: Whether ends of leases are held back when too many are due at once
+      summary: Get the self-preservation setting, which delays expiry when many leases expire together
       security: *for-operators
       responses: &preserve
         <<: *cluster
         '200':
-          description: Whether they are
+          description: Whether self-preservation is enabled
           content:
             application/json:
               schema: {type: object, additionalProperties: false, required: ['on'], properties: {'on': {type: boolean}}}
     put:
       operationId: ClusterPreserve
       tags: [cluster]
-      summary: Set it
+      summary: Enable or disable self-preservation
       security: *for-operators
       requestBody:
         required: true
@@ -728,25 +731,25 @@ components:
     token:
       type: http
       scheme: bearer
-      description: 'The token of a namespace, where the server has --auth'
+      description: 'A token for one namespace. Required unless --auth is none'
     operators:
       type: http
       scheme: bearer
-      description: 'The token of --operator-token-file, where the server has --auth'
+      description: 'The operator token (--operator-token-file). It acts for the namespace in the X-Regdns-Namespace header, or for the default namespace'
   parameters:
-    id: {name: id, in: path, required: true, description: 'Id of the instance', schema: {type: string, minLength: 1}, example: i1}
+    id: {name: id, in: path, required: true, description: 'Instance ID', schema: {type: string, minLength: 1}, example: i1}
     fields:
       name: fields
       in: query
-      description: 'The members wanted beside id and endpoint, separated by commas'
+      description: 'Comma-separated fields to return in addition to id and endpoint'
       schema:
         type: string
         pattern: '^(x-field(,x-field)*)?$'
       example: service_name,status,dns_names
   responses:
-    Done: {description: 'Done; the body is empty'}
+    Done: {description: 'Success; the body is empty'}
     Defined:
-      description: It is defined; 201 when it was not before
+      description: The definition is stored; the status is 201 if it is new
       content:
         application/json:
           schema:
@@ -754,73 +757,75 @@ components:
             additionalProperties: false
             required: [service_name]
             properties: {service_name: {type: string}}
-    Stream: {description: 'The events', content: {text/event-stream: {}}}
+    Stream: {description: 'A stream of server-sent events', content: {text/event-stream: {}}}
     HTTPSOnly:
-      description: 'The server takes this by HTTPS alone (--require-https)'
-      headers: {Location: {required: true, description: 'The same at https', schema: {type: string}}}
+      description: 'The server requires HTTPS (--require-https)'
+      headers: {Location: {required: true, description: 'The same URL with the https scheme', schema: {type: string}}}
     Malformed: &error
-      description: 'The request is wrong; detail says where and what was expected'
+      description: 'The request is invalid; detail names the field and the expected value'
       content: {application/json: {schema: {$ref: '#/components/schemas/Error'}}}
-    TooSlow: {<<: *error, description: 'The body did not arrive in time'}
-    TooLong: {<<: *error, description: 'The body is longer than the server takes'}
-    Unexpected: {<<: *error, description: 'The request expects something else than a 100'}
-    HeadTooLong: {<<: *error, description: 'The head is longer than the server takes'}
+    TooSlow: {<<: *error, description: 'The request body timed out'}
+    TooLong: {<<: *error, description: 'The request body is too large'}
+    Unexpected: {<<: *error, description: 'The Expect header has a value other than 100-continue'}
+    HeadTooLong: {<<: *error, description: 'The request headers are too large'}
     ContentType: {<<: *error, description: 'The body is not application/json in UTF-8'}
-    Unauthorized: {<<: *error, description: 'The token is missing or refused'}
-    Rejected: {<<: *error, description: 'The Origin (--cors) or Host (--allowed-hosts) is not allowed'}
-    OperatorsOnly: {<<: *error, description: 'The route is for operators, or the Origin or Host is not allowed'}
-    Full: {<<: *error, description: 'The namespace is full (--namespace-capacity), or the Origin or Host is not allowed'}
-    NotFound: {<<: *error, description: 'Nothing has this name'}
-    Conflict: {<<: *error, description: 'Another door or catalog has it, or it was changed at the same time'}
-    NoCluster: {<<: *error, description: 'The node has no cluster, or the cluster refuses'}
-    Gone: {<<: *error, description: 'No instance has this id, any more or at all'}
+    Unauthorized: {<<: *error, description: 'The token is missing or invalid'}
+    Rejected: {<<: *error, description: 'The Origin (--cors), Host (--allowed-hosts) or X-Regdns-Namespace header is not allowed'}
+    OperatorsOnly: {<<: *error, description: 'The route requires the operator token, or the Origin or Host header is not allowed'}
+    Full: {<<: *error, description: 'The namespace is full (--namespace-capacity), or the Origin, Host or X-Regdns-Namespace header is not allowed'}
+    NotFound: {<<: *error, description: 'The resource does not exist'}
+    Conflict: {<<: *error, description: 'The entry is managed by another API or by a source, or was modified concurrently'}
+    NoCluster: {<<: *error, description: 'The node is not in a cluster, or the cluster rejected the request'}
+    Gone: {<<: *error, description: 'The instance has expired, was deregistered, or never existed'}
     TooMany:
       <<: *error
-      description: The namespace has made as many requests as it may (--namespace-rate)
-      headers: {Retry-After: {required: true, description: 'Seconds', schema: {type: integer}}}
-    Unavailable: {<<: *error, description: 'The server is loading its initial state, hangs, is too busy, or its store accepts no writes'}
+      description: The namespace has exceeded its rate limit (--namespace-rate)
+      headers: {Retry-After: {required: true, description: 'Seconds to wait before retrying', schema: {type: integer}}}
+    Unavailable: {<<: *error, description: 'The server is loading its initial state, stalled or overloaded, or its store is rejecting writes'}
   schemas:
     Error:
       type: object
-      description: A refusal
+      description: An error response
       required: [Error, detail]
       properties:
-        Error: {type: string, description: 'What failed, in the words of Amalgam8'}
-        detail: {type: string, description: 'The reason'}
+        Error: {type: string, description: 'A summary; the same text as Amalgam8 where Amalgam8 has this error'}
+        detail: {type: string, description: 'The specific cause'}
     Names: {type: array, items: {type: string}}
     Update:
       type: object
-      description: What replaces a registration
+      description: The request body that replaces an instance
       required: [service_name, endpoint]
       properties: &registered
-        service_name: {type: string, minLength: 1, maxLength: 64, description: 'The service'}
+        service_name: {type: string, minLength: 1, maxLength: 64, description: 'Service name'}
         endpoint:
           type: object
-          description: Where the instance is
+          description: The address of the instance
           required: [type, value]
           properties:
             type: {enum: [tcp, udp, http, https, user]}
-            value: {type: string, minLength: 1, maxLength: 128, description: 'HOST:PORT, a URL, or any text, which the DNS does not answer'}
-        ttl: {type: [integer, 'null'], minimum: 0, maximum: 4294967295, description: 'The lease in whole seconds, written without a fraction, within --lease-min and --lease-max; 0 for --lease-default'}
+            value: {type: string, minLength: 1, maxLength: 128, description: 'HOST:PORT or a URL. Any other text is stored but does not resolve'}
+        ttl: {type: [integer, 'null'], minimum: 0, maximum: 4294967295, description: 'The lease in seconds (not the DNS TTL), clamped to --lease-min and --lease-max. 0 or absent selects --lease-default'}
         status:
           type: [string, 'null']
           pattern: '^([Uu][Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$'
-          description: 'UP, STARTING or OUT_OF_SERVICE; the DNS answers UP alone'
-        tags: {type: [array, 'null'], maxItems: 64, items: {type: [string, 'null']}, description: 'Further names in the DNS'}
-        metadata: {description: 'Any JSON of up to 1,024 octets'}
-        lease: {description: 'never: the registration stays until it is deleted'}
-        priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'Priority of SRV records; 0 for the server''s'}
-        weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'Weight of SRV records; 0 counts as 100'}
-        text: {type: [string, 'null'], maxLength: 1024, description: 'Text of TXT records'}
-        ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'How long an answer may be cached, in seconds; 0 for the server''s'}
+          description: 'UP (the default), STARTING or OUT_OF_SERVICE. Only UP instances resolve'
+        tags: {type: [array, 'null'], maxItems: 64, items: {type: [string, 'null']}, description: 'Tags, which can be used in DNS names and as filters'}
+        metadata: {description: 'Any JSON value of up to 1,024 bytes'}
+        lease:
+          anyOf: [{type: [integer, 'null'], minimum: 0, maximum: 4294967295}, {enum: [never, '']}]
+          description: 'The lease in seconds, like ttl; if both are non-zero they must be equal. never registers a permanent instance and overrides ttl'
+        priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 selects the server default'}
+        weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 is treated as 100'}
+        text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}
+        ttl_answer: {type: [integer, 'null'], minimum: 0, maximum: 2147483647, description: 'DNS TTL in seconds; 0 selects the server default'}
       example: {service_name: web, endpoint: {type: http, value: '10.0.0.7:8001'}, ttl: 60}
     Registration:
       type: object
-      description: What is registered
+      description: The request body that registers an instance
       required: [service_name, endpoint]
       properties:
         <<: *registered
-        instance_id: {type: [string, 'null'], maxLength: 255, description: 'The id'}
+        instance_id: {type: [string, 'null'], maxLength: 255, description: 'Instance ID; derived from the service name and endpoint if absent'}
       example:
         service_name: web
         instance_id: i1
@@ -829,19 +834,19 @@ components:
         ttl: 60
     Registered:
       type: object
-      description: What was registered
+      description: The result of a registration
       additionalProperties: false
       required: [id, links]
       properties:
         id: {type: string}
-        ttl: {type: integer, description: 'The lease in seconds; absent when it stays'}
+        ttl: {type: integer, description: 'The lease in seconds; absent for a permanent instance'}
         links:
           type: object
           additionalProperties: false
           required: [self, heartbeat]
           properties: {self: {type: string}, heartbeat: {type: string}}
-        dns: {type: boolean, description: 'Whether the DNS answers it; said when it is not at the name of its service'}
-        dns_reason: {type: string, description: 'Why the DNS does not answer it'}
+        dns: {type: boolean, description: 'Whether the instance resolves; present only if it does not resolve under its service name'}
+        dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
     Instance:
       type: object
@@ -856,25 +861,26 @@ components:
           additionalProperties: false
           required: [type, value]
           properties: {type: {type: string}, value: {type: string}}
-        ttl: {type: integer, description: 'The lease in seconds; absent when it stays'}
+        ttl: {type: integer, description: 'The lease in seconds; absent for a permanent instance'}
         status: {type: string}
         metadata: {}
-        last_heartbeat: {type: string, description: 'In RFC 3339; 0001-01-01T00:00:00Z for an instance that has none'}
+        last_heartbeat: {type: string, description: 'RFC 3339 time; 0001-01-01T00:00:00Z for an instance without heartbeats'}
         tags: {type: array, items: {type: string}}
         priority: {type: integer}
         weight: {type: integer}
         text: {type: string}
         ttl_answer: {type: integer}
-        key: {type: string, description: 'The key in the etcd doors'}
-        dns: {type: boolean, description: 'Whether the DNS answers it'}
-        dns_reason: {type: string, description: 'Why the DNS does not answer it'}
+        key: {type: string, description: 'The key of the instance in the etcd API'}
+        source: {type: string, description: 'The API or source that registered the instance; returned only if requested in fields'}
+        dns: {type: boolean, description: 'Whether the instance resolves'}
+        dns_reason: {type: string, description: 'Why the instance does not resolve'}
         dns_names: {$ref: '#/components/schemas/Names'}
     Definition:
       type: object
-      description: 'What a service is; other members are yours'
+      description: 'A service definition. It may contain any additional fields'
       properties:
         content_hash: {type: [string, 'null']}
-        docker_hash: {type: [string, 'null'], description: 'The image'}
+        docker_hash: {type: [string, 'null'], description: 'Container image reference'}
         requirements:
           type: [object, 'null']
           properties:
@@ -885,31 +891,31 @@ components:
               properties:
                 soft: &latency
                   type: [object, 'null']
-                  properties: {rtt: {type: [number, 'null'], description: 'Milliseconds'}}
+                  properties: {rtt: {type: [number, 'null'], description: 'Round-trip time in milliseconds'}}
                 hard: *latency
       example: {content_hash: Qm1, docker_hash: 'team/web@sha256:1f', requirements: {network: {soft: {rtt: 20}}, cpu: 2}}
     Record:
       type: object
-      description: 'A record, as zone files write it'
+      description: 'A DNS record, with its data in zone file format'
       additionalProperties: false
       required: [name, type, ttl, data]
       properties: {name: {type: string}, type: {type: string}, ttl: {type: integer}, data: {type: string}}
     Answer:
       type: object
-      description: An answer of the DNS and why it is what it is
+      description: A DNS response with an explanation
       additionalProperties: false
       required: [name, type, rcode, authoritative, truncated, source, answers, authority, additional, why]
       properties:
-        name: {type: string, description: 'The name asked for, with a dot at its end'}
+        name: {type: string, description: 'The queried name, with a trailing dot'}
         type: {type: string}
         rcode: {type: string, description: 'NOERROR, NXDOMAIN, REFUSED, SERVFAIL, …'}
         authoritative: {type: boolean}
-        truncated: {type: boolean, description: 'Whether it shows a part of what there is'}
+        truncated: {type: boolean, description: 'Whether some records were omitted'}
         source:
           enum: [registry, zone, forward, cache, local, none]
           description: >-
-            registry: registrations. zone: the file of a zone. forward: another server, asked now. cache: what another
-            server said before. local: this server itself. none: nothing, since it was refused or failed
+            Origin of the response: registered instances (registry), a zone file (zone), an upstream server (forward), the
+            forwarding cache (cache), a built-in name (local), or none if the query was refused or failed
         answers: {type: array, items: {$ref: '#/components/schemas/Record'}}
         authority: {type: array, items: {$ref: '#/components/schemas/Record'}}
         additional: {type: array, items: {$ref: '#/components/schemas/Record'}}
@@ -925,23 +931,22 @@ components:
         authority: []
         additional: []
         why:
-          - {what: domain, text: 'web.skydns.local is in the domain skydns.local, where registrations have their names.'}
+          - {what: domain, text: 'web.skydns.local is in the domain skydns.local, which is served from the registry.'}
           - {what: instance, text: 'web/i1 answers as an instance of the service; its TTL of 60 s is what its lease has left.', key: /skydns/local/skydns/web/i1, id: i1, service: web}
     Reason:
       type: object
-      description: A reason
+      description: One step of the explanation
       additionalProperties: false
       required: [what, text]
       properties:
         what:
           enum: [domain, name, instance, left_out, record, alias, part, ttl, forward, access, nothing]
           description: >-
-            domain: the domain or zone of the name. name: what the name stands for. instance: a registration in the
-            answer. left_out: one that is not. record: records of a zone's file. alias: a name that leads to another.
-            part: a large set of which a part is shown. ttl: how long the answer may be cached. forward: other servers.
-            access: who may ask. nothing: why there are no records
-        text: {type: string, description: 'A sentence'}
-        key: {type: string, description: 'Key of the registration that it is about'}
+            The topic: the domain or zone (domain), the meaning of the name (name), an included instance (instance), an
+            omitted instance (left_out), zone file records (record), a CNAME (alias), a subset of a large result (part), the
+            TTL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothing)
+        text: {type: string, description: 'A human-readable explanation'}
+        key: {type: string, description: 'Key of the instance concerned'}
         id: {type: string}
         service: {type: string}
     Uptime:
@@ -960,22 +965,22 @@ components:
               additionalProperties: false
               required: [uptime, load_1m, load_5m, load_15m, build_version, build_revision, build_date, build_goversion]
               properties:
-                uptime: {type: string, description: 'Like 1h2m3s'}
+                uptime: {type: string, description: 'A duration such as 1h2m3s'}
                 load_1m: {type: number}
                 load_5m: {type: number}
                 load_15m: {type: number}
                 build_version: {type: string}
                 build_revision: {type: string}
                 build_date: {type: string}
-                build_goversion: {type: string, description: 'The compiler'}
+                build_goversion: {type: string, description: 'The Swift compiler version'}
     Readiness:
       type: object
       additionalProperties: false
       required: [ready, reasons]
       properties:
         ready: {type: boolean}
-        reasons: {type: array, items: {type: string}, description: 'Why it is not ready'}
-        degraded: {type: array, items: {type: string}, description: 'What works less well than it should'}
+        reasons: {type: array, items: {type: string}, description: 'Why the server is not ready'}
+        degraded: {type: array, items: {type: string}, description: 'Problems that do not affect readiness'}
     Status:
       type: object
       additionalProperties: false
@@ -988,15 +993,15 @@ components:
         uptime_seconds: {type: integer}
         revision: {type: integer}
         facts: {type: object, additionalProperties: {type: string}}
-        counts: {type: object, additionalProperties: {type: integer}, description: 'Services, instances, leases and the like'}
-        figures: {type: object, additionalProperties: {type: [number, 'null']}, description: 'Questions per second, members and the like'}
+        counts: {type: object, additionalProperties: {type: integer}, description: 'Numbers of services, instances, leases and other entries'}
+        figures: {type: object, additionalProperties: {type: [number, 'null']}, description: 'Other metrics, such as queries per second and the number of members'}
         degraded:
           type: array
           items: {type: object, additionalProperties: false, required: [what, why], properties: {what: {type: string}, why: {type: string}}}
-        warnings: {type: array, items: {type: string}, description: 'Settings that may not be meant'}
+        warnings: {type: array, items: {type: string}, description: 'Settings that are risky or have no effect'}
     Source:
       type: object
-      description: Where services are found that do not register themselves
+      description: A source that regdns discovers services from
       additionalProperties: false
       required: [source, place, state, writer, things, registrations, entries, complaints, counts]
       properties:
@@ -1004,16 +1009,16 @@ components:
         place: {type: string}
         state: {enum: [connecting, connected, lost]}
         problem: {type: string}
-        writer: {type: boolean, description: 'Whether this node writes what the source has'}
+        writer: {type: boolean, description: 'Whether this node writes the instances of this source to the registry'}
         last_list: {type: string}
-        things: {type: integer, description: 'Files, containers and the like'}
+        things: {type: integer, description: 'Number of objects in the source, such as files or containers'}
         registrations: {type: integer}
         entries: {type: integer}
         complaints: {type: array, items: {type: string}}
         counts: {type: object, additionalProperties: {type: integer}}
     URNs:
       type: object
-      description: Which devices count, as in RackHD's registry.json
+      description: The URNs of the SSDP devices to register, in the format of RackHD's registry.json
       required: [ssdp]
       properties:
         ssdp:
@@ -1022,7 +1027,7 @@ components:
           properties:
             tags:
               type: object
-              description: The URNs of each tag; a URN has one
+              description: URNs by tag; each URN belongs to one tag
               propertyNames: {pattern: '^[^\x00-\x20\x7f]{1,64}$'}
               additionalProperties: {type: array, items: {type: string, pattern: '^[^\x00-\x20\x7f]{1,255}$'}}
       example: {ssdp: {tags: {RackHD: ['urn:schemas-upnp-org:service:api:2.0']}}}
@@ -1038,7 +1043,7 @@ components:
         version: {type: string}
         ready: {type: [boolean, 'null']}
         rtt_ms: {type: [number, 'null']}
-        since: {type: string, description: 'When the state last changed, in RFC 3339'}
+        since: {type: string, description: 'RFC 3339 time of the last state change'}
         incarnation: {type: integer}
         self: {type: boolean}
         metadata: {type: object, additionalProperties: {type: string}}
@@ -1088,8 +1093,8 @@ components:
       required: [encrypted, epoch, kept, keys]
       properties:
         encrypted: {type: boolean}
-        epoch: {type: integer, description: 'Number of the passphrase''s key'}
-        kept: {type: boolean, description: 'Whether a restart would know them'}
+        epoch: {type: integer, description: 'Index of the current key derived from the passphrase'}
+        kept: {type: boolean, description: 'Whether the keys are persisted across a restart'}
         warning: {type: string}
         keys:
           type: array
@@ -1101,5 +1106,5 @@ components:
     GossipKey:
       type: object
       required: [key]
-      properties: {key: {type: string, description: '16, 24 or 32 octets in base64', pattern: '^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$'}}
+      properties: {key: {type: string, description: '16, 24 or 32 bytes in base64', pattern: '^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$'}}
       example: {key: MDEyMzQ1Njc4OWFiY2RlZg==}
