@@ -12,36 +12,39 @@ COMMANDS_END = r"""
 .SH EXIT STATUS
 .TP
 .B 0
-done
+Success.
 .TP
 .B 1
-nothing was found, the server refused, or (\fBstatus\fR) it is not ready
+Nothing was found, the server rejected the request, or the node is not ready (\fBstatus\fR and \fBready\fR).
 .TP
 .B 2
-the command line or a setting is wrong
+The command line or the configuration is invalid.
 .TP
 .B 3
-the server was not reached
+The server is unreachable.
 .SH ENVIRONMENT
 .TP
 .B REGDNS_SERVER
-the server that commands talk to, when \fB\-\-server\fR does not name it
+The default for \fB\-\-server\fR.
 .TP
 .B REGDNS_TOKEN
-a token for it
+The default for \fB\-\-token\fR.
+.TP
+.BR REGDNS_CACERT ", " REGDNS_CERT ", " REGDNS_KEY
+The defaults for \fB\-\-cacert\fR, \fB\-\-cert\fR and \fB\-\-key\fR.
 .TP
 .B REGDNS_CONFIG
-the settings file of the server
+The server's configuration file.
 .PP
-Every setting of the server is a variable as well:
+Every server setting can also be set with an environment variable; see
 .BR regdns.yaml (5).
 .SH FILES
 .TP
 .I /etc/regdns/regdns.yaml
-settings of the system's service
+Configuration of the systemd service.
 .TP
 .I /var/lib/regdns
-registrations that it keeps
+Data directory of the systemd service.
 .SH SEE ALSO
 .BR regdns.yaml (5),
 .BR dig (1),
@@ -61,9 +64,16 @@ def text(words):
 
 
 def paragraph(words):
-    """Sentences that begin a line go on beginning one; other lines were broken where the source ends."""
-    lines = re.split(r"(?<=[.:])\s*\n\s*", words or "")
-    return "\n.br\n".join(text(line) for line in lines if line.strip())
+    """Blank lines separate paragraphs. Indented lines are commands, which are not filled."""
+    blocks = []
+    for block in (words or "").split("\n\n"):
+        lines = [line for line in block.split("\n") if line.strip()]
+        if lines[:1] == ["EXAMPLES:"]:
+            examples = "\n".join(text(line).replace("'", "\\(aq") for line in lines[1:])
+            blocks.append(f"Examples:\n.RS\n.nf\n{examples}\n.fi\n.RE")
+        elif lines:
+            blocks.append("\n.br\n".join(text(line) for line in lines))
+    return "\n.PP\n".join(blocks)
 
 
 def heading(section, name, abstract, date, version):
@@ -97,7 +107,7 @@ def operand(argument):
 
 
 def entry(name, words):
-    return f".TP\n{name}\n{text(words) or text('No more is said of it.')}\n"
+    return f".TP\n{name}\n{text(words) or text('No description.')}\n"
 
 
 def leaves(command, path=()):
@@ -129,11 +139,13 @@ def command_page(command, path, shared):
     # What is said of all settings is said in their own page.
     if command.get("discussion") and not has_settings:
         page += f".PP\n{paragraph(command['discussion'])}\n"
+    elif "EXAMPLES:" in (command.get("discussion") or ""):
+        page += f".PP\n{paragraph(command['discussion'][command['discussion'].index('EXAMPLES:'):])}\n"
     page += "".join(entry(f"\\fI{text(one['valueName'])}\\fR", one["abstract"]) for one in operands if one.get("abstract"))
     entries = [entry(flag(one), one.get("abstract")) for one in flags]
     page += "".join(one for one in entries if one not in shared)
     if has_settings:
-        page += ".PP\nIt takes every setting of\n.BR regdns.yaml (5)\nas a flag.\n"
+        page += ".PP\nEvery setting in\n.BR regdns.yaml (5)\nis available as a flag.\n"
     return page
 
 
@@ -148,13 +160,13 @@ def commands(root, date, version):
         + ".SH SYNOPSIS\n.B regdns\n.I command\n.RI [ options ]\n"
         + f".SH DESCRIPTION\n{paragraph(root.get('discussion'))}\n.SH COMMANDS\n"
         + "".join(command_page(verb, path, shared) for verb, path in verbs)
-        + ".SH OPTIONS OF ALL COMMANDS THAT TALK TO A SERVER\n" + "".join(shared) + COMMANDS_END.lstrip("\n"))
+        + ".SH CLIENT OPTIONS\nThese options apply to every command that connects to a server.\n" + "".join(shared) + COMMANDS_END.lstrip("\n"))
 
 
 def settings(serve, date, version):
-    page = heading(5, "regdns.yaml", "settings of regdns", date, version)
+    page = heading(5, "regdns.yaml", "regdns configuration file", date, version)
     page += f".SH DESCRIPTION\n{paragraph(serve.get('discussion'))}\n.PP\n"
-    page += "The file is YAML. Its keys are the names below, whole or nested at any dash.\n"
+    page += "The file is YAML. Its keys are the names below, and a key can be split into nested keys at any dash.\n"
     title = None
     for one in shown(serve["arguments"], ("option", "flag")):
         if not is_setting(one):

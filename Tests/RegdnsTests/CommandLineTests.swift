@@ -54,7 +54,10 @@ struct CommandLineTests {
             ),
             (["serve", "--zones", "/nonexistent/zones"], "regdns: --zones /nonexistent/zones: "),
             (["serve", "extra"], "regdns: command line: Unexpected argument 'extra'"),
-            (["chek-config"], "regdns: command line: 'chek-config' is no verb; did you mean 'check-config'?"),
+            (
+                ["chek-config"],
+                "regdns: command line: 'chek-config' is not a regdns command; did you mean 'check-config'?"
+            ),
             (["keygen"], "regdns: command line: Missing expected argument '<gossip|token|user|dnssec>'"),
             (["keygen", "dnssec"], "regdns: keygen dnssec: is not available in this version"),
             (["members", "--anything"], "regdns: command line: Unknown option '--anything'"),
@@ -64,23 +67,25 @@ struct CommandLineTests {
             ),
             (
                 ["list", "--outpt", "json"],
-                "regdns: command line: Unknown option '--outpt'; did you mean '--output'? 'regdns list --help'"
+                "regdns: command line: Unknown option '--outpt'; did you mean '--output'? see 'regdns list --help'"
             ),
             (["lookup", "a..b"], "regdns: NAME: 'a..b' is not a domain name"),
-            (["lookup", "a", "NOTYPE"], "regdns: TYPE: 'NOTYPE' is no record type"),
+            (["lookup", "a", "NOTYPE"], "regdns: TYPE: 'NOTYPE' is not a valid record type"),
             (["lookup", "a", "--tls"], "regdns: --tls: is not available in this version"),
             (["add", "web"], "regdns: command line: Missing expected argument '<ENDPOINT>'"),
             (
                 ["add", "web", "10.0.0.1", "--lease", "soon"],
-                "regdns: --lease: 'soon' is not a duration of whole seconds"
+                "regdns: --lease: 'soon' is not a duration in whole seconds"
             ),
-            (["add", "web", "10.0.0.1", "--metadata", "{"], "regdns: --metadata: '{' is no JSON"),
+            (["add", "web", "10.0.0.1", "--metadata", "{"], "regdns: --metadata: '{' is not valid JSON"),
             (
                 ["get", "web", "--server", "gopher://127.0.0.1"],
                 "regdns: --server: 'gopher://127.0.0.1' has no scheme that regdns speaks"
             ),
             (["list", "--output", "xml"], "regdns: command line: "),
-            (["list", "--token", "a", "--namespace", "b"], "regdns: --namespace: a token is given too"),
+            (["status", "--token", "a", "--namespace", "b"], "regdns: --namespace: 'regdns status' is not limited"),
+            (["list", "--token", "a", "--namespace", " b"], "regdns: --namespace: ' b' is not a valid namespace"),
+            (["list", "--token", "a", "--token-file", "b"], "regdns: --token-file: cannot be combined with --token"),
         ])
     func usage(arguments: [String], expected: String) async throws {
         let ended = try await RegdnsProcess.run(arguments)

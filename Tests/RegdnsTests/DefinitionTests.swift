@@ -68,7 +68,8 @@ struct DefinitionTests {
         for verb in ["describe", "undefine"] {
             let ended = try await server.run(verb, "web")
             #expect(ended.status == 1 && ended.output == "", "\(ended)")
-            #expect(ended.errors == "regdns: web: has no definition; 'regdns definitions' shows which services have\n")
+            let advice = "run 'regdns definitions' to list the defined services"
+            #expect(ended.errors == "regdns: web: has no definition; \(advice)\n")
         }
     }
 
@@ -76,7 +77,7 @@ struct DefinitionTests {
     func refusals() async throws {
         let server = try await RunningServer()
         for (arguments, status, words) in [
-            ([], 2, "there is no definition"), (["{}", "--file", "x"], 2, "given twice"),
+            ([], 2, "the definition is missing"), (["{}", "--file", "x"], 2, "given twice"),
             (["/nowhere.json"], 2, "'/nowhere.json': does not exist"), (["/"], 2, "is a directory"),
             ([#"{"content_hash":5}"#], 1, "content_hash: expected a string, got 5"), (["{"], 1, "body at byte 1"),
             // Standard input is empty.

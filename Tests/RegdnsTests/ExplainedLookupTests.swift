@@ -19,7 +19,8 @@ struct ExplainedLookupTests {
         let told = try await lookup("web.v1.skydns.local", "SRV")
         #expect(told.status == 0)
         for part in [
-            "web.v1.skydns.local. SRV: NOERROR (registry)\n", "\nadditional:\n", "\nwhy:\n  web.v1.skydns.local is in",
+            "web.v1.skydns.local. SRV: NOERROR (registry)\n", "\nadditional:\n",
+            "\nexplanation:\n  web.v1.skydns.local is in",
             "matches as an instance of the service with the tag v1, with priority 10 (the server default) and weight",
         ] {
             #expect(told.output.contains(part), "\(told.output)")

@@ -17,15 +17,15 @@ struct FirstDayTests {
         let lines = ending.errors.split(separator: "\n")
         #expect(lines.count == 2)
         #expect(lines.first?.contains(#""abc" is no port"#) == true, "\(ending.errors)")
-        #expect(lines.last?.contains("--lease never lets it stay") == true, "\(ending.errors)")
+        #expect(lines.last?.contains("--lease never to make it permanent") == true, "\(ending.errors)")
         let staying = try await server.run("add", "web", "10.0.0.9:80", "--id", "two", "--lease", "never")
         #expect(staying.output == "two\n")
-        #expect(staying.errors.contains("stays until it is deleted"), "\(staying.errors)")
+        #expect(staying.errors.contains("does not expire"), "\(staying.errors)")
 
         let line = try await server.process.error(containing: "instance expired")
         #expect(line.contains(" info ") && line.contains("service=web") && line.contains("id=one"), "\(line)")
         let left = try await server.run("get", "web", "--output", "table").output
-        #expect(left.contains("two") && left.contains("stays") && !left.contains("one"), "\(left)")
+        #expect(left.contains("two") && left.contains("none") && !left.contains("one"), "\(left)")
     }
 
     @Test("A server that is not ready ends status with 1 and its reasons")
@@ -66,7 +66,7 @@ struct FirstDayTests {
                 ["add", "web", "10.0.0.8:80", "--id", "one"] + flags, environment: environment)
             #expect(ended.status == 0 && ended.output == "one\n", "\(flags): \(ended.errors)")
             let isDeadFirst = flags.dropFirst().first != server.http
-            #expect(ended.errors.contains("\(server.http) is asked instead") == isDeadFirst, "\(ended.errors)")
+            #expect(ended.errors.contains("failing over to \(server.http)") == isDeadFirst, "\(ended.errors)")
         }
         let none = try await RegdnsProcess.run(["list", "--server", dead, "--server", "http://127.0.0.1:2"])
         #expect(none.status == 3)
@@ -84,10 +84,10 @@ struct FirstDayTests {
         let keeper = try await RegdnsProcess(
             ["add", "web", "10.0.0.8:80", "--id", "one", "--lease", "3s", "--keep"] + servers)
         _ = try await watch.line(beginning: #"{"event":"registered""#)
-        _ = try await keeper.error(containing: "as long as this command runs")
+        _ = try await keeper.error(containing: "while this command runs")
         first.process.signal(SIGKILL)
-        _ = try await keeper.error(containing: "registering it again")
-        _ = try await watch.error(containing: "\(second.http) is asked instead")
+        _ = try await keeper.error(containing: "registering again")
+        _ = try await watch.error(containing: "failing over to \(second.http)")
         // The second one knew nothing of it, and has it now.
         let until = ContinuousClock.now + .seconds(20)
         while try await second.run("get", "web").status != 0, .now < until {}

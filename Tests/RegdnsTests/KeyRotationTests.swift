@@ -71,9 +71,9 @@ struct KeyRotationTests {
         var rotation = try KeyRotation(new: [new], old: [old], entry: entry, tell: { _ in })
         rotation.patience = .seconds(1)
         for (place, content) in [
-            ("the new key is installed at n1, n2, not at n3", [old, new]),
-            ("the new key is installed everywhere, the new key encrypts at n1, n2, not at n3", [new, old]),
-            ("the new key encrypts everywhere, the old key is removed at n1, n2, not at n3", [new]),
+            ("the new key is installed on n1, n2 but not on n3", [old, new]),
+            ("the new key is installed on all members, and the new key is in use on n1, n2 but not on n3", [new, old]),
+            ("the new key is in use on all members, and the old key is removed on n1, n2 but not on n3", [new]),
         ] {
             let current = rotation
             // Members hear of each other's keys by gossip, for which one run may be too hasty.
@@ -105,12 +105,12 @@ struct KeyRotationTests {
         let before = try await keys(nodes[0])
         let other = try await rotate(nodes[0], ["--old", try folder.write("third", Self.third), "--new", flags[3]])
         #expect(other.status == 1)
-        #expect(other.errors.contains("which neither file holds, so nothing was changed by this run; "))
+        #expect(other.errors.contains("that is in neither file, so no keys were changed; "))
         nodes[1].server.process.signal(SIGKILL)
         _ = try await nodes[1].server.process.end()
         let ended = try await rotate(nodes[0], flags)
         #expect([1, 3].contains(ended.status))
-        #expect(ended.errors.contains("n2") && ended.errors.contains("so nothing was changed by this run; "))
+        #expect(ended.errors.contains("n2") && ended.errors.contains("so no keys were changed; "))
         #expect(ended.errors.split(separator: "\n").count == 1, "\(ended.errors)")
         #expect(try await keys(nodes[0]) == before)
     }
@@ -120,8 +120,11 @@ struct KeyRotationTests {
         let folder = try TemporaryFolder()
         let flags = try files(folder)
         for (arguments, expected) in [
-            (["--old", flags[1], "--new", flags[1]], "regdns: --old: its file has no other key than that of --new; "),
-            (["--old", flags[1], "--new", try folder.write("two", "\(Self.new)\n\(Self.old)")], "regdns: --new: its "),
+            (["--old", flags[1], "--new", flags[1]], "regdns: --old: the file contains only the key of --new; "),
+            (
+                ["--old", flags[1], "--new", try folder.write("two", "\(Self.new)\n\(Self.old)")],
+                "regdns: --new: expected one key"
+            ),
             (["--old", flags[1], "--new", "/nonexistent/key"], "regdns: --new /nonexistent/key: "),
             (["--old", flags[1]], "regdns: command line: Missing expected argument '--new"),
         ] {

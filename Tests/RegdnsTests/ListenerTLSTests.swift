@@ -153,7 +153,7 @@ struct ListenerTLSTests {
         }
         let server = try await secured.authority.issue("other", names: "DNS:other")
         for (flags, status, words) in [
-            (trust, 3, "the server demands a client certificate, and we have none; see that --server"),
+            (trust, 3, "; pass a client certificate with --cert and --key"),
             (trust + ["--cert", client.certificate], 2, "--cert (without --key) \(client.certificate): holds no"),
             (trust + ["--key", client.key], 2, "--key \(client.key): the private key has no certificate"),
             (trust + ["--cert", client.certificate, "--key", server.key], 2, "--key \(server.key): is not the key of"),

@@ -26,26 +26,26 @@ struct OperatorTextTests {
 
     @Test("Until when a registration is there, and how it stays")
     func life() {
-        let remedy = "; --keep renews it, --lease never lets it stay"
-        let end = "regdns: web/one: ends at 2023-11-14T22:13:50Z, unless something renews it: its lease is 30s"
+        let remedy = "); use --keep to renew it, or --lease never to make it permanent"
+        let end = "regdns: web/one: expires at 2023-11-14T22:13:50Z without a heartbeat (the lease is 30s"
         #expect(notes() == [end + remedy])
         #expect(notes(asked: 30) == [end + remedy])
-        #expect(notes(asked: 3_600) == [end + ", not the 1h asked for" + remedy])
-        let stays = "regdns: web/one: stays until it is deleted"
-        #expect(notes(lease: nil) == [stays + "; 'regdns delete web/one' does that"])
-        #expect(notes(out: true).first?.hasPrefix(stays + " or in service again;") == true)
-        #expect(notes(kept: true).first?.contains("as long as this command runs") == true)
+        #expect(notes(asked: 3_600) == [end + ", not the requested 1h" + remedy])
+        let stays = "regdns: web/one: does not expire"
+        #expect(notes(lease: nil) == [stays + "; remove it with 'regdns delete web/one'"])
+        #expect(notes(out: true).first?.hasPrefix(stays + " while it is out of service;") == true)
+        #expect(notes(kept: true).first?.contains("while this command runs") == true)
     }
 
     @Test("What the server says of the DNS is told")
     func saidByTheServer() {
         #expect(
             notes(silence: "its namespace has no domain").first
-                == "regdns: web/one: the DNS does not answer it: its namespace has no domain; clients of the HTTP API "
-                + "find it")
+                == "regdns: web/one: does not resolve in DNS: its namespace has no domain; it is still listed by the "
+                + "HTTP API")
         #expect(
             notes(names: ["web-api.skydns.local"]).first
-                == "regdns: web/one: the DNS has it as web-api.skydns.local; 'regdns get web' shows all its names")
+                == "regdns: web/one: resolves as web-api.skydns.local; run 'regdns get web' to see all its names")
     }
 
     @Test(
@@ -61,9 +61,9 @@ struct OperatorTextTests {
         let lines = notes(endpoint: endpoint)
         #expect(lines.count == 2)
         let line = try #require(lines.first)
-        #expect(line.hasPrefix("regdns: web/one: the DNS does not answer it"), "\(line)")
+        #expect(line.hasPrefix("regdns: web/one: does not resolve in DNS"), "\(line)")
         #expect(line.contains("'\(endpoint)'") && line.contains(reason) && line.contains("; "), "\(line)")
-        #expect(notes(endpoint: endpoint, text: true).first?.contains("answers its text alone") == true)
+        #expect(notes(endpoint: endpoint, text: true).first?.contains("has only a TXT record") == true)
     }
 
     @Test(
@@ -80,7 +80,7 @@ struct OperatorTextTests {
         arguments: [
             ("bind: Permission denied", "CAP_NET_BIND_SERVICE"), ("permission denied", "CAP_NET_BIND_SERVICE"),
             ("bind: Operation not permitted", "CAP_NET_BIND_SERVICE"),
-            ("address already in use", "stop what uses it"), ("bind: Address already in use", "stop what uses it"),
+            ("address already in use", "stop the process"), ("bind: Address already in use", "stop the process"),
             ("bind: Cannot assign requested address", "an address of this machine"),
             ("this machine has no such address", "an address of this machine"),
             ("no interface on this host has that address", "an address of this machine"),

@@ -29,14 +29,14 @@ struct ReadyTests {
     func withoutPort() {
         for http in ["off", "127.0.0.1:0"] {
             let error = #expect(throws: UserError.self) { try OwnServer.read(["regdns", "serve", "--http", http]) }
-            #expect(error?.description.hasPrefix("regdns: --http: says no port") == true)
+            #expect(error?.description.hasPrefix("regdns: --http: has no fixed port") == true)
         }
     }
 
     @Test("It ends with 0 when the server is ready, and waits for that")
     func ready() async throws {
         let asked = try await RegdnsProcess(["ready", "--server", "127.0.0.1:9", "--wait", "x"]).end()
-        #expect(asked.status == 2 && asked.errors.hasPrefix("regdns: --wait: 'x' is no duration"))
+        #expect(asked.status == 2 && asked.errors.hasPrefix("regdns: --wait: 'x' is not a valid duration"))
         let server = try await RunningServer()
         let ended = try await RegdnsProcess.run(["ready", "--server", server.http, "--wait", "10s"])
         #expect(ended.status == 0 && ended.output.contains(#""ready":true"#), "\(ended)")
@@ -47,10 +47,10 @@ struct ReadyTests {
         let group = EngineSocket.refusal("/tmp/docker.sock", owner: 0, group: 998, mode: 0o660, user: 65_532)
         #expect(
             group.description.hasPrefix(
-                "regdns: /tmp/docker.sock: user 65532 may not open it; group 998 may; in a container, add "
-                    + "'--group-add 998'"))
+                "regdns: /tmp/docker.sock: permission denied for user 65532, because it is restricted to group 998; "
+                    + "in a container, add '--group-add 998'"))
         let owner = EngineSocket.refusal("/tmp/docker.sock", owner: 5, group: 998, mode: 0o600, user: 65_532)
-        #expect(owner.description.contains("only user 5 may; in a container, start it with 'docker run --user 5'"))
+        #expect(owner.description.contains("to user 5; in a container, start it with 'docker run --user 5'"))
         #expect(EngineSocket("/nonexistent").refusal == nil)
     }
 }

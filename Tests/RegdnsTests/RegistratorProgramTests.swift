@@ -36,17 +36,17 @@ struct RegistratorProgramTests {
     @Test(
         "What it cannot mean is told in its own words",
         arguments: [
-            ("", "regdns: registrator: names no registry; write 'registrator [flags] REGISTRY'"),
-            ("consul: x", "regdns: registrator: has 2 words behind its flags"),
+            ("", "regdns: registrator: the registry URL is missing; use 'registrator [FLAGS] REGISTRY'"),
+            ("consul: x", "regdns: registrator: expected 1 argument after the flags, got 2"),
             ("zookeeper://h/p", "regdns: 'zookeeper://h/p': names a kind of registry that regdns does not write to"),
-            ("-foo consul:", "regdns: command line: '-foo' is no flag of registrator"),
+            ("-foo consul:", "regdns: command line: '-foo' is not a flag of registrator"),
             ("-ip here consul:", "regdns: -ip: 'here' is not an IP address"),
             ("-tags {{.Name consul:", "regdns: -tags: the template has {{ without }}"),
             ("-deregister never consul:", "regdns: -deregister: 'never' is not a valid choice"),
-            ("-ttl 30 consul:", "regdns: -ttl 30 and -ttl-refresh 0: registrations would end"),
-            ("-ttl 30 -ttl-refresh 30 consul:", "regdns: -ttl 30 and -ttl-refresh 30: registrations would end"),
-            ("-resync -1 consul:", "regdns: -resync: '-1' is no whole number from 0 on"),
-            ("-retry-interval 0 consul:", "regdns: -retry-interval: '0' is no whole number from 1 on"),
+            ("-ttl 30 consul:", "regdns: -ttl 30 and -ttl-refresh 0: registrations would expire"),
+            ("-ttl 30 -ttl-refresh 30 consul:", "regdns: -ttl 30 and -ttl-refresh 30: registrations would expire"),
+            ("-resync -1 consul:", "regdns: -resync: '-1' is not an integer of at least 0"),
+            ("-retry-interval 0 consul:", "regdns: -retry-interval: '0' is not an integer of at least 1"),
         ])
     func errors(_ line: String, _ expected: String) {
         let error = #expect(throws: UserError.self) { try read(line) }

@@ -6,6 +6,7 @@ import Logging
 import NIOHTTP1
 import RegdnsTestKit
 import RegistryStore
+import Synchronization
 import Testing
 
 @testable import regdns
@@ -108,13 +109,13 @@ struct RegistryCLIProgramTests {
     @Test(
         "What cannot be meant is refused with the original's status",
         arguments: [
-            (["list"], 1, "-bootstrap: names no server"),
-            (["-bootstrap", "127.0.0.1:8080", "list"], 1, "'127.0.0.1:8080' is no address of a server"),
-            (["-bootstrap", "/ip4/127.0.0.1/tcp/1"], 1, "registry-cli: is not told what to do"),
-            (["put"], 1, "'put' is no command"),
-            (["get"], 2, "expected 1 argument behind the flags, got 0; write 'registry-cli get SERVICE'"),
-            (["list", "-all"], 2, "'-all' is no flag of registry-cli list"),
-            (["add", "conf.json", "image"], 2, "expected 3 arguments behind the flags, got 2"),
+            (["list"], 1, "-bootstrap: is required unless P2P_BOOTSTRAPS is set"),
+            (["-bootstrap", "127.0.0.1:8080", "list"], 1, "'127.0.0.1:8080' is not a valid server address"),
+            (["-bootstrap", "/ip4/127.0.0.1/tcp/1"], 1, "registry-cli: the command is missing"),
+            (["put"], 1, "'put' is not a valid command"),
+            (["get"], 2, "expected 1 argument after the flags, got 0; use 'registry-cli get SERVICE'"),
+            (["list", "-all"], 2, "'-all' is not a flag of registry-cli list"),
+            (["add", "conf.json", "image"], 2, "expected 3 arguments after the flags, got 2"),
         ] as [([String], Int32, String)])
     func refusals(_ arguments: [String], _ status: Int32, _ words: String) async throws {
         let ended = try await RegdnsProcess.run(["registry-cli"] + arguments)
@@ -190,7 +191,7 @@ struct RegistryCLIProgramTests {
         let place = try Workplace(failsAt: verb)
         let ended = try await place.run(["add", place.config, "127.0.0.1:5000/team/web:1", "web"], server)
         #expect(ended.status == 1 && ended.errors.contains("regdns: docker \(verb) "), "\(ended)")
-        #expect(ended.errors.contains("ended with status 7"))
+        #expect(ended.errors.contains("exited with status 7"))
         #expect(try await client(server).send(.GET, "/api/v1/definitions/web").status == 404)
     }
 
@@ -203,7 +204,7 @@ struct RegistryCLIProgramTests {
                 ["define", "web", "--build", place.config, "--server", server.http] + arguments,
                 environment: ["PATH": place.folder.path + ":/usr/bin:/bin"])
         }
-        #expect(try await define().errors.contains("--build: the image has no name"))
+        #expect(try await define().errors.contains("--build: the image name is missing"))
         let ended = try await define("127.0.0.1:5000/team/web:1")
         #expect(ended.status == 0 && ended.output.contains(#""created":true"#), "\(ended)")
         #expect(place.calls.map { $0.prefix(5) } == ["build", "push ", "image"])
@@ -219,39 +220,68 @@ struct RegistryCLIProgramTests {
         #expect(ended.status == 1 && ended.errors.contains("regdns: docker: is not installed"), "\(ended.errors)")
     }
 
-    /// Answers as a Docker engine that has one image.
-    private struct Engine: HTTPResponder {
+    /// A Docker engine that has `…/team/web:1` and can pull `…/team/web:2`.
+    private final class Engine: HTTPResponder {
+        let pulls = Mutex<[String]>([])
+        private static let repository = "127.0.0.1%3A5000/team/web"
+
         func plan(_ head: HTTPCall) -> HTTPPlan {
-            let isThere = head.path == "/images/127.0.0.1%3A5000/team/web%3A1/json"
-            let body = isThere ? RegistryCLIProgramTests.record : #"{"message":"No such image: other"}"#
-            return .answer(
-                HTTPAnswer(
-                    status: isThere ? .ok : .notFound, headers: [.contentType: HTTPAnswer.jsonType],
-                    body: .bytes(Array(body.utf8))))
+            let pullable = "/images/create?fromImage=127.0.0.1%3A5000%2Fteam%2Fweb%3A2"
+            if head.path == "/images/create" {
+                pulls.withLock { $0.append(head.target) }
+                let last = head.target == pullable ? #"{"status":"Done"}"# : #"{"error":"manifest unknown"}"#
+                return Self.respond(.ok, #"{"status":"Pulling"}"# + "\r\n" + last + "\r\n")
+            }
+            let tags = pulls.withLock { $0.contains(pullable) } ? [1, 2] : [1]
+            return tags.contains { head.path == "/images/\(Self.repository)%3A\($0)/json" }
+                ? Self.respond(.ok, RegistryCLIProgramTests.record)
+                : Self.respond(.notFound, #"{"message":"No such image"}"#)
+        }
+
+        private static func respond(_ status: HTTPStatus, _ body: String) -> HTTPPlan {
+            .answer(
+                HTTPAnswer(status: status, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(Array(body.utf8)))
+            )
         }
 
         func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? { nil }
     }
 
-    @Test("An image that the engine has, and whose hash is known, is defined without the docker program")
+    @Test("With -content-id, an image is pulled only if it is missing, with or without the Docker CLI")
     func existing() async throws {
         let server = try await RunningServer()
         let place = try Workplace()
+        let responder = Engine()
         let engine = try await HTTPListener.bind(
-            [ListenAddress(host: "127.0.0.1", port: 0)], responder: Engine(), counters: HTTPCounters())
+            [ListenAddress(host: "127.0.0.1", port: 0)], responder: responder, counters: HTTPCounters())
         let running = Task { try await engine.run() }
         defer { running.cancel() }
-        func add(_ image: String) async throws -> ChildProcess.Ended {
+        func add(
+            _ image: String, _ flags: [String] = [], path: String = "/nonexistent"
+        ) async throws -> ChildProcess.Ended {
             try await place.run(
-                ["add", "-use-existing-image", "-content-id", "Qm7", place.config, image, "web"], server,
-                ["PATH": "/nonexistent", "DOCKER_HOST": "tcp://\(engine.addresses[0])"])
+                ["add", "-use-existing-image", "-content-id", "Qm7"] + flags + [place.config, image, "web"], server,
+                ["PATH": path, "DOCKER_HOST": "tcp://\(engine.addresses[0])"])
         }
+        let repository = "127.0.0.1:5000/team/web"
+        let hashes = "web : {ContentHash: Qm7, DockerHash: \(repository)@\(Self.digest)}\n"
+        #expect(try await add(repository + ":1", ["-no-add"]).status == 0)
+        #expect(try await server.run("definitions").output == "{}\n")
+        let present = try await add(repository + ":1")
+        #expect(present.status == 0 && present.output.hasPrefix(hashes), "\(present)")
+
+        let withCLI = try await add(repository + ":2", path: place.folder.path + ":/usr/bin:/bin")
+        #expect(withCLI.status == 0 && withCLI.output.contains(hashes), "\(withCLI)")
+        #expect(place.calls == ["pull \(repository):2", "image inspect \(repository):2"])
+        let pullsBefore = responder.pulls.withLock { $0 }
+        #expect(pullsBefore.isEmpty)
+
+        let withoutCLI = try await add(repository + ":2")
+        #expect(withoutCLI.status == 0 && withoutCLI.output.contains(hashes), "\(withoutCLI)")
         let missing = try await add("other")
-        #expect(missing.status == 1 && missing.errors.contains("No such image: other; 'docker pull other'"))
-        let ended = try await add("127.0.0.1:5000/team/web:1")
-        #expect(ended.status == 0, "\(ended.errors)")
-        #expect(
-            ended.output.hasPrefix("web : {ContentHash: Qm7, DockerHash: 127.0.0.1:5000/team/web@\(Self.digest)}\n"))
+        #expect(missing.status == 1 && missing.errors.contains("manifest unknown; check the image name"), "\(missing)")
+        let pulls = responder.pulls.withLock { $0 }
+        #expect(pulls.count == 2 && pulls.last == "/images/create?fromImage=other&tag=latest")
     }
 
     @Test(

@@ -21,10 +21,10 @@ struct RegistryProgramTests {
     @Test(
         "What it cannot mean is told",
         arguments: [
-            (["x"], "regdns: command line: 'x' is no flag of registry"),
-            (["-address", "a b"], "regdns: -address: 'a b' is not where a Consul listens"),
-            (["-address", "http://a"], "regdns: -address: 'http://a' is not where a Consul listens"),
-            (["-address", ""], "regdns: -address: "), (["-x"], "regdns: command line: '-x' is no flag of registry"),
+            (["x"], "regdns: command line: 'x' is not a flag of registry"),
+            (["-address", "a b"], "regdns: -address: 'a b' is not a valid Consul address"),
+            (["-address", "http://a"], "regdns: -address: 'http://a' is not a valid Consul address"),
+            (["-address", ""], "regdns: -address: "), (["-x"], "regdns: command line: '-x' is not a flag of registry"),
         ])
     func errors(_ line: [String], _ expected: String) {
         let error = #expect(throws: UserError.self) { try RegistryProgram.read(line) }

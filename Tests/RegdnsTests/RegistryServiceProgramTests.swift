@@ -45,8 +45,8 @@ struct RegistryServiceProgramTests {
                 ["-local", "-keyfile", "~/.key", "-ephemeral"],
                 wish(
                     [:], [:],
-                    warning: "-keyfile, -ephemeral have no effect: nodes need no key of their own here, "
-                        + "and there is no etcd beside them")
+                    warning: "-keyfile, -ephemeral have no effect: regdns needs neither a libp2p identity "
+                        + "nor a separate etcd")
             ),
         ] as [([String], RegistryServiceProgram.Wish)])
     func reading(_ arguments: [String], _ wish: RegistryServiceProgram.Wish) throws {
@@ -56,16 +56,16 @@ struct RegistryServiceProgramTests {
     @Test(
         "What cannot be meant is refused by name",
         arguments: [
-            ([], "-bootstrap: names no other node"),
-            (["-bootstrap", "10.0.0.1:7946"], "-bootstrap: '10.0.0.1:7946' is no address of a node"),
-            (["-bootstrap", "/ip4/10.0.0.1/udp/7946"], "is no address of a node"),
-            (["-bootstrap", "/ip4/10.0.0.1/tcp/70000"], "is no address of a node"),
-            (["-bootstrap", "/ip4/node.example/tcp/7946"], "is no address of a node"),
-            (["-local", "-etcd-client-port", "many"], "-etcd-client-port: '127.0.0.1:many' is not an address"),
-            (["-local", "-prom-listen-addr", "9102"], "-prom-listen-addr: '9102' is not an address"),
+            ([], "-bootstrap: is required unless P2P_BOOTSTRAPS is set"),
+            (["-bootstrap", "10.0.0.1:7946"], "-bootstrap: '10.0.0.1:7946' is not a valid node address"),
+            (["-bootstrap", "/ip4/10.0.0.1/udp/7946"], "is not a valid node address"),
+            (["-bootstrap", "/ip4/10.0.0.1/tcp/70000"], "is not a valid node address"),
+            (["-bootstrap", "/ip4/node.example/tcp/7946"], "is not a valid node address"),
+            (["-local", "-etcd-client-port", "many"], "-etcd-client-port: '127.0.0.1:many' is not a valid listen"),
+            (["-local", "-prom-listen-addr", "9102"], "-prom-listen-addr: '9102' is not a valid listen address"),
             (["-local=perhaps"], "-local: 'perhaps' is not true or false"),
-            (["-local", "serve"], "'serve' is no flag of registry-service"),
-            (["-locale"], "'-locale' is no flag of registry-service"),
+            (["-local", "serve"], "'serve' is not a flag of registry-service"),
+            (["-locale"], "'-locale' is not a flag of registry-service"),
         ] as [([String], String)])
     func refusals(_ arguments: [String], _ words: String) throws {
         let error = #expect(throws: UserError.self) { try RegistryServiceProgram.read(arguments) }

@@ -20,6 +20,10 @@ struct ReplacedProgramTests {
             (["regdns", "-ttl=30", "-cleanup", "etcd:///s"], .registrator, ["-ttl=30", "-cleanup", "etcd:///s"]),
             (["regdns", "--api_port", "9000"], .a8registry, ["--api_port", "9000"]),
             (["regdns", "-store=redis", "-store_address", "r"], .a8registry, ["-store=redis", "-store_address", "r"]),
+            (["regdns", "help", "registrator"], .registrator, ["--help"]),
+            (["regdns", "help", "registrator", "consul:"], .registrator, ["--help"]),
+            (["regdns", "help", "registry-cli", "add"], .registryCLI, ["add", "--help"]),
+            (["regdns", "help", "list"], nil, []),
             (["regdns", "--store", "redis"], nil, []), (["regdns", "--help"], nil, []),
             (["regdns", "lookup", "consul:"], nil, []), (["regdns", "--server", "http://h"], nil, []),
         ] as [([String], ReplacedProgram?, [String])])

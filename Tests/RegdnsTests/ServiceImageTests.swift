@@ -60,8 +60,8 @@ struct ServiceImageTests {
         "Errors name the file and the line",
         arguments: [
             ("{\n \"CpuReq\": 1\n \"MemoryReq\": 2\n}", "conf.json:3: expected ',' or '}' at '\"MemoryReq\": 2'"),
-            ("{\n \"CpuReq\": \"two\"}", "conf.json:2: expected a whole number at '\"two\"}'"),
-            ("{\n \"NetworkSoftReq\": {\n  \"RTT\": 1.5}}", "conf.json:3: expected a whole number"),
+            ("{\n \"CpuReq\": \"two\"}", "conf.json:2: expected an integer at '\"two\"}'"),
+            ("{\n \"NetworkSoftReq\": {\n  \"RTT\": 1.5}}", "conf.json:3: expected an integer"),
             ("{\n \"NetworkSoftReq\": 400}", "conf.json:2: expected an object"),
             (
                 "{\"DockerConf\": {\r\n \"Copy\": [\r\n  [\"a\", \".\"],\r\n  [\"b\"]]}}",
@@ -159,10 +159,10 @@ struct ServiceImageTests {
         "A file that cannot go along is named with its line",
         arguments: [
             ("missing", "conf.json:2: FOLDER/missing does not exist"),
-            ("../secret", "conf.json:2: '../secret' is not in the folder that files come from"),
-            ("/", "conf.json:2: '/' is not in the folder"),
+            ("../secret", "conf.json:2: '../secret' is not inside the build directory"),
+            ("/", "conf.json:2: '/' is not inside the build directory"),
             ("inner", "conf.json:2: FOLDER/inner is a directory"),
-            ("./Dockerfile", "conf.json:2: 'Dockerfile' is a file that the build makes itself"),
+            ("./Dockerfile", "conf.json:2: 'Dockerfile' is reserved for a file that the build generates"),
         ])
     func missing(_ source: String, _ words: String) throws {
         let folder = try TemporaryFolder()

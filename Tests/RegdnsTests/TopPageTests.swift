@@ -53,8 +53,7 @@ struct TopPageTests {
         let lines = TopPage(screen: Screen(columns: 120, hasColours: true), rows: 50).lines(try model())
         #expect(lines[0] == "n1 is \u{1B}[31mnot ready: the disk is full\u{1B}[0m, up for 1d3h, version 1.2")
         #expect(
-            lines[1] == "120 instances of 40 services, 12.35 questions a second, "
-                + "half answered within 0.05 ms, 99% within 1.50 ms")
+            lines[1] == "Services: 40  Instances: 120  Queries/s: 12.3  Latency p50/p99: 0.05/1.5 ms")
         #expect(lines[2].contains("\u{1B}[33mdegraded: values: 3 are no services"))
         let text = lines.joined(separator: "\n")
         for part in ["\u{1B}[31mdead", "\u{1B}[33msuspect", "\u{1B}[31mlost", "\u{1B}[33mexpired"] {

@@ -23,7 +23,8 @@ struct DefineCommand: AsyncParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            "Definition file, '-' for standard input, or inline JSON. With --build, the image name.", valueName: "FILE"),
+            "Definition file, '-' for standard input, or inline JSON. With --build, the image name.",
+            valueName: "FILE"),
         completion: .file())
     var source: String?
 

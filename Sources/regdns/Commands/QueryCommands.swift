@@ -45,7 +45,8 @@ struct GetCommand: AsyncParsableCommand {
                 return UserError(
                     .refused, what: service, why: "has no matching instances",
                     remedy:
-                        "run 'regdns get \(service)' to see \(all.count == 1 ? "its only instance" : "all \(all.count)")"
+                        "run 'regdns get \(service)' to see "
+                        + (all.count == 1 ? "its only instance" : "all \(all.count)")
                 )
             }
         }

@@ -13,7 +13,8 @@ enum RegistryServiceProgram {
         Flag(
             name: "bootstrap",
             meaning:
-                "--join: /ip4/HOST/tcp/PORT, the gossip port of another node. Can be repeated, or set in P2P_BOOTSTRAPS",
+                "--join: /ip4/HOST/tcp/PORT, the gossip port of another node. Can be repeated, or set in "
+                + "P2P_BOOTSTRAPS",
             isList: true),
         Flag(name: "psk", meaning: "the passphrase in --passphrase-file. Can be set in P2P_PSK"),
         Flag(name: "new-etcd-cluster", meaning: "--join-timeout 0s: do not wait for other nodes", isSwitch: true),

@@ -18,7 +18,7 @@ struct DockerEngine: Sendable {
             throw UserError(
                 what: Self.variable,
                 why:
-                    "\(PlainText.quoted(host)) needs the Docker CLI, because regdns connects only over a Unix socket or plain TCP",
+                    "\(PlainText.quoted(host)) is not a Unix socket or a TCP address without TLS",
                 remedy: "omit -content-id to use the Docker CLI")
         }
         self.origin = origin

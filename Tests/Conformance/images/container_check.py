@@ -186,7 +186,7 @@ def follows_containers():
         found = until(lambda: regdns("lookup", "app.skydns.local"), "", 30)
         check("and deregisters them", found == "", found)
         told = docker("exec", name, "regdns", "ready")
-        check("its health check asks for no server", "no server runs here" in told, told)
+        check("its health check asks for no server", "no server runs in this container" in told, told)
         stops(name)
         docker("rm", name)
 
