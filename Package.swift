@@ -412,6 +412,7 @@ let package = Package(
                 "HTTPClient", "HTTPServer", "Memberlist", "Publishing", "RESP", "RegdnsTestKit", "RegistryStore",
                 "RegistryClient", "Replication",
                 "TextFiles", "Tokens",
+                .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),

@@ -37,7 +37,7 @@ struct FormsTests {
     @Test(
         "What cannot be registered comes back with the reason, and with what was written",
         arguments: [
-            ("service", "", "service_name: it is missing"), ("type", "ftp", "endpoint.type"),
+            ("service", "", "service_name: missing"), ("type", "ftp", "endpoint.type"),
             ("lease", "soon", "lease: expected a whole number"), ("metadata", "{", "metadata: expected JSON"),
             ("weight", "70000", "weight: expected a whole number from 0 to 65535"), ("endpoint", "", "endpoint.value"),
         ])

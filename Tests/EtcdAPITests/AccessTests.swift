@@ -387,6 +387,21 @@ struct AccessTests {
         #expect(await ask("/v2/stats/store", [:], peer: "10.0.0.2") == 401)
     }
 
+    @Test("The etcd port rejects the namespace header instead of ignoring it")
+    func namespaceHeader() async throws {
+        #expect(await ask("/v2/keys/", [.authorization: "Bearer operator", NamespaceHeader.name: "other"]) == 403)
+        let call = GRPCCall(
+            path: "/etcdserverpb.Lease/LeaseLeases",
+            metadata: [("token", "operator"), ("x-regdns-namespace", "other")],
+            peer: "")
+        guard case .immediateOrLater(let respond)? = handler.routes.methods[call.path] else {
+            Issue.record("LeaseLeases is not a unary method")
+            return
+        }
+        let error = #expect(throws: GRPCStatus.self) { _ = try respond(ByteBuffer(), call) }
+        #expect(error?.message.contains("x-regdns-namespace is not supported") == true)
+    }
+
     private func ask(_ path: String, _ headers: HTTPFields, peer: String? = nil) async -> Int {
         await handler.respond(to: HTTPCall(method: .get, target: path, headers: headers, origin: .init(peer: peer)))
             .status.code

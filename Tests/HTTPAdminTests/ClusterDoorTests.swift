@@ -198,18 +198,18 @@ struct ClusterDoorTests {
     @Test(
         arguments: [
             (.post, "join", "", "body "), (.post, "join", "[]", "body "),
-            (.post, "join", "{}", "addresses: 0 of them, expected 1 to 64 of HOST:PORT"),
+            (.post, "join", "{}", "addresses: expected 1 to 64 HOST:PORT values, got 0"),
             (.post, "join", #"{"addresses":[1]}"#, "addresses: expected strings only, got 1"),
             (
                 .post, "join", #"{"addresses":[\#(Array(repeating: #""a""#, count: 65).joined(separator: ","))]}"#,
                 "addresses: 65 of them"
             ),
             (.post, "join", #"{"x":"\#(String(repeating: "x", count: 20_000))"}"#, "body: 20008 octets"),
-            (.put, "preserve", "{}", "on: expected true or false, got nothing"),
+            (.put, "preserve", "{}", "on: missing; expected true or false"),
             (.put, "preserve", #"{"on":"yes"}"#, #"on: expected true or false, got "yes""#),
-            (.post, "keys/install", #"{"key":"c2VjcmV0"}"#, "key: expected 16, 24 or 32 octets in base64"),
-            (.post, "keys/use", #"{"key":["c2VjcmV0"]}"#, "key: expected 16, 24 or 32 octets in base64"),
-            (.post, "keys/remove", "{}", "key: expected 16, 24 or 32 octets in base64"),
+            (.post, "keys/install", #"{"key":"c2VjcmV0"}"#, "key: expected 16, 24 or 32 bytes in base64"),
+            (.post, "keys/use", #"{"key":["c2VjcmV0"]}"#, "key: expected 16, 24 or 32 bytes in base64"),
+            (.post, "keys/remove", "{}", "key: expected 16, 24 or 32 bytes in base64"),
         ] as [(RequestMethod, String, String, String)])
     func brokenBodies(method: RequestMethod, path: String, body: String, detail: String) async throws {
         let cluster = RecordingCluster()
@@ -223,8 +223,8 @@ struct ClusterDoorTests {
 
     @Test(
         arguments: [
-            (.off, 409, "gossip is off"), (.left, 409, "the node has left"), (.refused("why"), 409, "why"),
-            (.unknownMember("x"), 404, #"node: no member is called "x""#), (.unavailable("later"), 503, "later"),
+            (.off, 409, "gossip is disabled"), (.left, 409, "the node has left"), (.refused("why"), 409, "why"),
+            (.unknownMember("x"), 404, #"node: no member is named "x""#), (.unavailable("later"), 503, "later"),
             (.invalid(field: "f", value: "v", expected: "e"), 400, #"f: "v", expected e"#),
             (.invalid(field: "f", value: nil, expected: "e"), 400, "f: expected e"),
         ] as [(ClusterError, Int, String)])

@@ -46,7 +46,7 @@ struct EncodingTests {
                 #expect(answer.status == .badRequest)
                 #expect(answer.error == "Failed to register instance")
                 let place = octets == [0x4d, 0xfc, 0x6c] ? offset + 1 : offset
-                let reason = "\(field): the octet \(first) at byte \(place) of the body is no UTF-8"
+                let reason = "\(field): invalid UTF-8 byte \(first) at offset \(place)"
                 #expect(answer.detail?.hasPrefix(reason) == true, "\(answer.text)")
             }
         }

@@ -39,7 +39,7 @@ struct LifecycleTests {
 
         let tooMany = "{\"ids\":[" + Array(repeating: "\"a\"", count: 1001).joined(separator: ",") + "]}"
         for (body, status, why) in [
-            (#"{"ids":[]}"#, HTTPStatus.ok, #""gone":[]"#), ("{}", .badRequest, "expected a list of ids"),
+            (#"{"ids":[]}"#, HTTPStatus.ok, #""gone":[]"#), ("{}", .badRequest, "expected an array of instance IDs"),
             (#"{"ids":"a"}"#, .badRequest, "expected an array of strings"),
             (tooMany, .badRequest, "expected at most 1000, got 1001"),
         ] {

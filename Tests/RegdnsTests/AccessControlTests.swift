@@ -134,7 +134,7 @@ struct AccessControlTests {
         await control.reload()
         #expect(namespace(control, edwards) == Namespace("team") && namespace(control, "second") == nil)
         let reasons = control.degradations.map(\.why)
-        #expect(reasons.count == 2 && reasons[0].contains("--jwt-key-file \(keys): it has no public key"))
+        #expect(reasons.count == 2 && reasons[0].contains("--jwt-key-file \(keys): contains no public key"))
         #expect(reasons.last?.contains("--operator-token-file \(operators): is empty") == true)
 
         try folder.write("keys", #require(vectors.files["es256"]))
@@ -237,11 +237,11 @@ struct AccessControlTests {
         #expect(try await server.run("get", "web", "--token", token).output.contains("10.0.0.1:80"))
         let nobody = try await server.run("list")
         #expect(nobody.status == 1 && nobody.errors.contains("Missing request Authorization header"))
-        #expect(try await server.run("status", "--token", token).errors.contains("operators"))
+        #expect(try await server.run("status", "--token", token).errors.contains("Operator access required"))
 
         try folder.write("secret", "")
         server.process.signal(SIGHUP)
-        _ = try await server.process.error(containing: "what was read before stays in use")
+        _ = try await server.process.error(containing: "still using the previous version")
         let status = try await server.run("status", "--token", "operators-token")
         #expect(status.status == 0 && status.output.contains("--jwt-secret-file \(secret): is empty"), "\(status)")
         #expect(try await server.run("get", "web", "--token", token).status == 0)

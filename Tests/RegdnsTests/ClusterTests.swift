@@ -266,7 +266,7 @@ struct ClusterTests {
         let silent = try await second.ask(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
         #expect(silent.status == 502)
         for (body, detail) in [
-            (#"{"addresses":[]}"#, "addresses: 0 of them, expected 1 to 64 of HOST:PORT"),
+            (#"{"addresses":[]}"#, "addresses: expected 1 to 64 HOST:PORT values, got 0"),
             (#"{"addresses":["a b"]}"#, #"addresses: "a b", expected HOST:PORT with a host that resolves"#),
             (#"{"addresses":"x"}"#, #"addresses: expected an array of strings, got "x""#),
             ("{", "body "),

@@ -80,7 +80,7 @@ struct CommandLineTests {
             (["add", "web", "10.0.0.1", "--metadata", "{"], "regdns: --metadata: '{' is not valid JSON"),
             (
                 ["get", "web", "--server", "gopher://127.0.0.1"],
-                "regdns: --server: 'gopher://127.0.0.1' has no scheme that regdns speaks"
+                "regdns: --server: 'gopher://127.0.0.1' has an unsupported scheme (expected http or https)"
             ),
             (["list", "--output", "xml"], "regdns: command line: "),
             (["status", "--token", "a", "--namespace", "b"], "regdns: --namespace: 'regdns status' is not limited"),

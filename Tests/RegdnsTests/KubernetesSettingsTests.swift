@@ -91,7 +91,7 @@ struct KubernetesSettingsTests {
         arguments: [
             (["catalog-kubernetes": "in-cluster"], "this is no pod of Kubernetes"),
             (["catalog-kubernetes": "/nowhere/config"], "does not exist"),
-            (["catalog-kubernetes": "ftp://k"], "is not the URL of a server"),
+            (["catalog-kubernetes": "ftp://k"], "is not a valid server URL"),
             (["catalog-kubernetes": "https://k", "catalog-kubernetes-ca": "/nowhere/ca"], "does not exist"),
             (["catalog-kubernetes": "https://k", "catalog-kubernetes-token-file": "/nowhere/t"], "does not exist"),
             (["catalog-kubernetes": "https://k", "catalog-kubernetes-namespace": "../x"], "is no namespace"),

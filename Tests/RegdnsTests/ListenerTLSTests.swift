@@ -98,12 +98,12 @@ struct ListenerTLSTests {
             let plain = url.replacing("https://", with: "http://")
             for flag in ["--http1.1", "--http2"] {
                 let ended = try await secured.curl(flag, "-w", "%{http_code}", "\(plain)/version")
-                #expect(ended.output == "This port speaks HTTPS: its addresses begin with https://\n400")
+                #expect(ended.output == "This port requires HTTPS: use an https:// URL\n400")
             }
         }
         let plain = secured.server.http.replacing("https://", with: "http://")
         let listed = try await RegdnsProcess.run(["list", "--server", plain])
-        #expect(listed.errors.contains("This port speaks HTTPS: its addresses begin with https://"), "\(listed)")
+        #expect(listed.errors.contains("This port requires HTTPS: use an https:// URL"), "\(listed)")
         try await secured.end()
     }
 

@@ -177,7 +177,7 @@ struct SettingValuesTests {
             ),
             (
                 ["catalog-kubernetes": ["https://"]],
-                "regdns: --catalog-kubernetes https://: 'https://' is not the URL of a server; "
+                "regdns: --catalog-kubernetes https://: 'https://' is not a valid server URL; "
                     + "write one like https://10.96.0.1:443"
             ),
             (
@@ -227,8 +227,8 @@ struct SettingValuesTests {
             ),
             (
                 ["auth": ["jwt"], "jwt-key-file": ["/etc/hostname"]],
-                "regdns: --jwt-key-file /etc/hostname: it has no public key; expected a PEM file with "
-                    + "BEGIN PUBLIC KEY, or a JWKS file with keys for RS256, ES256 or EdDSA"
+                "regdns: --jwt-key-file /etc/hostname: contains no public key; expected a PEM file with "
+                    + "BEGIN PUBLIC KEY, or a JWKS file with RSA, EC or Ed25519 keys"
             ),
             (
                 ["auth": ["trusted"], "operator-token-file": ["/dev/null"]],

@@ -11,7 +11,7 @@ import RegistryClient
 
 enum Tutorial {
     /// Registers a web server, finds it, and tells what it sees.
-    static func run(server: String, tell: @escaping @Sendable (String) -> Void) async throws {
+    static func run(server: String, log: @escaping @Sendable (String) -> Void) async throws {
         let client = try RegdnsClient(server)
 
         var instance = NewInstance("web", at: "http://10.0.0.7:8000")
@@ -20,33 +20,33 @@ enum Tutorial {
         let registration = try await client.register(instance)
 
         for found in try await client.instances(of: "web") {
-            tell("\(found.id) is at \(found.endpoint), and the DNS answers \(found.names)")
+            log("\(found.id) is at \(found.endpoint), and resolves as \(found.names)")
         }
 
-        try await registration.setStatus(.outOfService)  // registered, but found by nobody
+        try await registration.setStatus(.outOfService)  // still registered, but no longer resolves
         try await registration.setStatus(.up)
 
         try await client.withRegistration(NewInstance("worker", at: "10.0.0.7:9000")) { worker in
-            tell("\(worker.id) is registered until this ends")
+            log("\(worker.id) is registered until this closure returns")
         }
 
-        let watching = Task { try await follow(client, tell) }
+        let watching = Task { try await follow(client, log) }
         try await registration.deregister()
         try await watching.value
 
         var definition = ServiceDefinition(["owner": "team a"])
         definition.dockerHash = "team/web@sha256:1f"
         try await client.define("web", as: definition)
-        tell("web is \(try await client.definition(of: "web")?.dockerHash ?? "unknown")")
+        log("web is \(try await client.definition(of: "web")?.dockerHash ?? "unknown")")
         try await client.undefine("web")
     }
 
     /// Follows a service until nobody offers it.
-    static func follow(_ client: RegdnsClient, _ tell: @Sendable (String) -> Void) async throws {
+    static func follow(_ client: RegdnsClient, _ log: @Sendable (String) -> Void) async throws {
         var instances: [ServiceInstance] = []
         for try await change in client.changes(of: "web") {
             instances.apply(change)
-            tell("web has \(instances.filter(\.isUp).count) instances")
+            log("web has \(instances.filter(\.isUp).count) instances")
             if instances.isEmpty { break }
         }
     }
@@ -59,17 +59,17 @@ enum Tutorial {
         } catch {
             switch error.code {
             case .gone: return "register again"
-            case .unreachable, .unauthorized: return "call somebody: \(error)"
+            case .unreachable, .unauthorized: return "alert an operator: \(error)"
             default: return "\(error)"
             }
         }
     }
 
     /// A client of a cluster that wants tokens, with a certificate of its own authority.
-    static func cluster(authority: String, token: String) throws -> RegdnsClient {
+    static func cluster(caBundle: String, token: String) throws -> RegdnsClient {
         var settings = RegdnsClient.Settings()
-        settings.certificates = .init(authorities: authority)
-        settings.report = { notice in print(notice) }  // "server …: refuses the connection: … is asked instead"
+        settings.certificates = .init(authorities: caBundle)
+        settings.report = { notice in print(notice) }  // "server …: refused the connection: switching to …"
         return try RegdnsClient("https://10.0.0.1:8080", "https://10.0.0.2:8080", token: token, settings: settings)
     }
 
@@ -90,8 +90,8 @@ enum Tutorial {
         let query = ResponseWriter(limit: 512, id: 4711, flags: .recursionDesired, question: question).finish()
         let answer = try Message(reading: try await exchange(query))
         return try answer.answers.filter { $0.type == .srv }.map { record in
-            let place = try SRVData(rdata: record.rdata)
-            return "\(place.target):\(place.port)"
+            let srv = try SRVData(rdata: record.rdata)
+            return "\(srv.target):\(srv.port)"
         }
     }
 }

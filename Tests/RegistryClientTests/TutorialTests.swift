@@ -34,8 +34,8 @@ struct TutorialTests {
         let told = Mutex<[String]>([])
         try await Tutorial.run(server: server.url) { line in told.withLock { $0.append(line) } }
         let lines = told.withLock { $0 }
-        #expect(lines.first?.contains("is at http://10.0.0.7:8000, and the DNS answers [\"web.skydns.local\"") == true)
-        #expect(lines.contains { $0.hasSuffix("is registered until this ends") })
+        #expect(lines.first?.contains("is at http://10.0.0.7:8000, and resolves as [\"web.skydns.local\"") == true)
+        #expect(lines.contains { $0.hasSuffix("is registered until this closure returns") })
         #expect(lines.contains("web has 0 instances"))
         #expect(lines.last == "web is team/web@sha256:1f")
         let client = try RegdnsClient(server.url)

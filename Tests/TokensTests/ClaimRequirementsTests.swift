@@ -26,11 +26,11 @@ struct ClaimRequirementsTests {
         "aud must name an accepted audience",
         arguments: [
             (#""aud":"a""#, nil), (#""aud":["x","b"]"#, nil),
-            (#""aud":"A""#, #"its claim aud is "A"; expected "a" or "b""#),
-            (#""aud":["x","ab"]"#, #"its claim aud is "x", "ab"; expected "a" or "b""#),
-            (#""aud":[]"#, #"its claim aud is missing; expected "a" or "b""#),
-            (#""AUD":"a""#, #"its claim aud is missing; expected "a" or "b""#),
-            (#""aud":["a",1]"#, "its claim aud is not a string"), (#""aud":null"#, "its claim aud is not a string"),
+            (#""aud":"A""#, #"the aud claim is "A"; expected "a" or "b""#),
+            (#""aud":["x","ab"]"#, #"the aud claim is "x", "ab"; expected "a" or "b""#),
+            (#""aud":[]"#, #"the aud claim is missing; expected "a" or "b""#),
+            (#""AUD":"a""#, #"the aud claim is missing; expected "a" or "b""#),
+            (#""aud":["a",1]"#, "the aud claim is not a string"), (#""aud":null"#, "the aud claim is not a string"),
         ] as [(String, String?)])
     func audience(claims: String, reason: String?) {
         #expect(rejection(of: claims, ClaimRequirements(audiences: ["a", "b"])) == reason)

@@ -70,8 +70,9 @@ struct TokenMemoryTests {
         let read = try UserFile(UserFile.line(name: odd[0], password: password, namespace: odd[1], prefixes: odd))
         #expect(read.users[odd[0]]?.namespace == odd[1] && read.users[odd[0]]?.prefixes == odd.map { Array($0.utf8) })
         for (text, why) in [
-            ("root", "1 words"), ("root secret default", "no hash"), ("a \(hash) n\na \(hash) n", "a line above"),
-            ("%ff \(hash) n", "no UTF-8"),
+            ("root", "got 1 of these 3 fields"), ("root secret default", "not a valid password hash"),
+            ("a \(hash) n\na \(hash) n", "an earlier line"),
+            ("%ff \(hash) n", "not valid UTF-8"),
         ] {
             let fault = #expect(throws: UserFile.Fault.self) { try UserFile(text) }
             #expect(fault?.why.contains(why) == true && fault?.line == text.split(separator: "\n").count)

@@ -59,7 +59,7 @@ for name, key in private.items():
         jwt.api_jws.PyJWS().encode(json.dumps(GOOD).encode(), b64(pem(key).encode()), 'HS256'), fault='algorithm')
 add('the second key of a file', 'two', made(GOOD, private['es256'], 'ES256'), 'team')
 add('a key alone', 'one', made(GOOD, private['es256'], 'ES256', kid='es256'), 'team')
-add('a key for other uses', 'set', made(GOOD, private['rs256'], 'RS256', kid='sealing'), fault='no key with its id')
+add('a key for other uses', 'set', made(GOOD, private['rs256'], 'RS256', kid='sealing'), fault='no configured key has the ID')
 add('a stranger with a known id', 'set', made(GOOD, stranger, 'ES256', kid='es256'), fault='signature')
 add('a secret of a set', 'set', made(GOOD, kid='shared'), 'team')
 
@@ -72,25 +72,25 @@ add('HS512', 'secret', made(GOOD, algorithm='HS512'), fault='algorithm')
 add('no signature', 'secret', made(GOOD, None, 'none'), fault='algorithm')
 add('extensions', 'secret', made(GOOD, crit=['b64'], b64=True), fault='crit')
 for claim, value, fault in [
-        ('exp', NOW + 1, None), ('exp', NOW + 0.5, None), ('exp', NOW, 'ended'), ('exp', NOW - 0.5, 'ended 1 s'),
-        ('exp', 0, 'ended'), ('exp', -1, 'ended'), ('exp', 1e300, None), ('nbf', NOW, None), ('nbf', NOW - 1, None),
-        ('nbf', NOW + 0.5, 'valid in 1 s'), ('nbf', 1e300, 'valid in')]:
+        ('exp', NOW + 1, None), ('exp', NOW + 0.5, None), ('exp', NOW, 'expired'), ('exp', NOW - 0.5, 'expired 1 s'),
+        ('exp', 0, 'expired'), ('exp', -1, 'expired'), ('exp', 1e300, None), ('nbf', NOW, None), ('nbf', NOW - 1, None),
+        ('nbf', NOW + 0.5, 'not valid for another 1 s'), ('nbf', 1e300, 'not valid for another')]:
     add(f'{claim} {value}', 'secret', made({**GOOD, claim: value}), None if fault else 'team', fault)
 for claim in 'exp', 'nbf':
     for value in '1', None, True, [1], {}:
         body = json.dumps({**GOOD, claim: value}).encode()
         add(f'{claim} {value!r}, a secret', 'secret', jwt.api_jws.PyJWS().encode(body, SECRET),
-            fault=f'claim {claim}')
+            fault=f'{claim} claim')
         add(f'{claim} {value!r}, a public key', 'es256', jwt.api_jws.PyJWS().encode(body, private['es256'], 'ES256'),
-            fault=f'claim {claim}')
+            fault=f'{claim} claim')
 for value in 5, None, '', True, ['team'], {'a': 1}:
-    add(f'namespace {value!r}', 'secret', made({'namespace': value}), fault='claim namespace')
+    add(f'namespace {value!r}', 'secret', made({'namespace': value}), fault='namespace claim')
 add('iss and aud', 'secret', made({**GOOD, 'iss': 'regdns', 'aud': ['other', 'regdns']}), 'team')
-add('no namespace', 'secret', made({'sub': 'team', 'Namespace': 'team'}), fault='claim namespace')
+add('no namespace', 'secret', made({'sub': 'team', 'Namespace': 'team'}), fault='namespace claim')
 for title, body in [
         ('a name twice', b'{"namespace":"a","namespace":"b"}'), ('a list', b'["namespace"]'), ('no JSON', b'{'),
         ('no UTF-8', b'{"namespace":"\xff"}'), ('nothing', b'')]:
-    add('body: ' + title, 'secret', jwt.api_jws.PyJWS().encode(body, SECRET), fault='no JSON web token')
+    add('body: ' + title, 'secret', jwt.api_jws.PyJWS().encode(body, SECRET), fault='not a JWT')
 
 with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), 'tokens.json'), 'w') as out:
     json.dump({'now': NOW, 'secret': SECRET, 'files': files, 'tokens': tokens}, out, indent=1, ensure_ascii=False)

@@ -48,7 +48,7 @@ struct V3GatewayTests {
             ("/v3/auth/authenticate", "{}", 412, "etcdserver: authentication is not enabled", 9),
             (
                 "/v3/maintenance/snapshot", "{}", 501,
-                "regdns: there are no snapshots; with --data-dir, back up with: sqlite3 DIR/registry.db '.backup FILE'",
+                "regdns: etcd snapshots are not supported; use 'regdns backup FILE'",
                 12
             ),
             ("/v3/lock/lock", "{\"lease\":\"7\"}", 500, "etcdserver: requested lease not found", 2),
@@ -58,17 +58,17 @@ struct V3GatewayTests {
             ("/v3/election/resign", "{\"leader\":{}}", 500, "etcdserver: key is not provided", 2),
             (
                 "/v3/maintenance/transfer-leadership", "{}", 412,
-                "regdns: a node has no leader but itself; see --store etcd", 9
+                "regdns: nodes do not elect a leader; this call needs --store etcd", 9
             ),
             (
                 "/v3/cluster/member/promote", "{\"ID\":\"7\"}", 412,
-                "regdns: members are not changed by etcd's calls; see --join", 9
+                "regdns: the etcd API cannot change cluster membership; use --join", 9
             ),
             ("/v3/auth/user/get", "{}", 412, "etcdserver: user name not found", 9),
             ("/v3/auth/role/delete", "{}", 412, "etcdserver: role name not found", 9),
             (
                 "/v3/auth/user/add", "{}", 412,
-                "regdns: there are no users and roles here; with --store etcd there are the cluster's", 9
+                "regdns: the etcd API cannot manage users or roles; use --users-file or --store etcd", 9
             ),
         ] as [(String, String, Int, String, Int)])
     func errors(path: String, body: String, status: Int, message: String, code: Int) async throws {
