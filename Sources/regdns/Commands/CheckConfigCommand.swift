@@ -50,7 +50,9 @@ struct CheckConfigCommand: AsyncParsableCommand {
     /// Secrets, certificates, users and kubeconfig files have already been read as part of the settings.
     private static func checkFiles(_ settings: ServeSettings, _ values: SettingValues) throws(UserError) -> [String] {
         var warnings = try ZoneFiles.check(settings.zones).map(\.line)
-        if let path = settings.catalogFiles { warnings += try CatalogFolder.check(path) }
+        if let path = settings.catalogFiles {
+            warnings += try CatalogFolder.check(path, checks: CatalogFileWarnings(settings))
+        }
         if let ssdp = settings.ssdp { _ = try SSDPList(file: ssdp.urns, registry: nil) }
         let upstreamWarnings = try ForwardingSource.check(settings)
         // The machine's own resolv.conf is not part of the configuration that is being checked.

@@ -5,7 +5,12 @@ import RegistryStore
 /// Describes likely mistakes in a catalog directory that do not stop its files from loading.
 struct CatalogFileWarnings: Sendable {
     /// The namespaces that clients can reach; nil if authentication lets them reach any.
-    var reachableNamespaces: Set<Namespace>?
+    private let reachableNamespaces: Set<Namespace>?
+
+    init(_ settings: ServeSettings) {
+        let tenants = [settings.tenants.own] + settings.tenants.others
+        reachableNamespaces = settings.access.isOpen ? Set(tenants.map(\.namespace)) : nil
+    }
 
     /// Warns about a file whose name puts its instances in a namespace that nobody can query.
     func unreachableNamespace(of file: CatalogFolder.Thing) -> String? {
@@ -35,12 +40,5 @@ struct CatalogFileWarnings: Sendable {
             return "\(file.path):\(field.place): unknown field \(name) is ignored\(count); \(suggestion)"
                 + "expected \(valid.joined(separator: ", "))"
         }
-    }
-}
-
-extension CatalogFileWarnings {
-    init(_ settings: ServeSettings) {
-        let tenants = [settings.tenants.own] + settings.tenants.others
-        self.init(reachableNamespaces: settings.access.isOpen ? Set(tenants.map(\.namespace)) : nil)
     }
 }

@@ -96,9 +96,7 @@ final class CatalogFolder: CatalogSource {
     /// Reads all files once and returns warnings about skipped entries, ignored fields and misnamed files.
     ///
     /// - Throws: for the first file that is broken.
-    static func check(
-        _ path: String, checks: CatalogFileWarnings = CatalogFileWarnings()
-    ) throws(UserError) -> [String] {
+    static func check(_ path: String, checks: CatalogFileWarnings) throws(UserError) -> [String] {
         let folder = try CatalogFolder(path, checks: checks)
         do throws(CatalogFault) {
             _ = try folder.look()
