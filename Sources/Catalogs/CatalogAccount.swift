@@ -39,16 +39,16 @@ extension CatalogAccount {
         self.entries = entries
         complaints = core.complaints + core.refusalLines
         complaints += core.taken.map { key in
-            "\(core.wanted?[key]?.service ?? "")/\(key.id) is registered by somebody else as long as that lasts"
+            "\(core.wanted?[key]?.service ?? "")/\(key.id) is overridden by another registration with the same ID"
         }
         let counted = core.counters
         counters = [
-            ("lists", counted.lists, "Whole lists that sources gave."),
-            ("events", counted.events, "Single changes that sources told."),
-            ("losses", counted.losses, "Times that a source was lost or could not be reached."),
-            ("writes", counted.writes, "Entries written or deleted because of a source."),
-            ("refusals", counted.refusals, "Registrations of sources that the store refused."),
-            ("races", counted.races, "Writes given up because somebody else had changed an entry meanwhile."),
+            ("lists", counted.lists, "Full listings received from the source."),
+            ("events", counted.events, "Change events received from the source."),
+            ("losses", counted.losses, "Failed or interrupted connections to the source."),
+            ("writes", counted.writes, "Registry writes and deletions made for the source."),
+            ("refusals", counted.refusals, "Instances from the source that the store rejected."),
+            ("races", counted.races, "Writes abandoned because the entry was changed concurrently."),
         ]
         self.isSettled = isSettled
         self.awaitsInitialLoad = awaitsInitialLoad

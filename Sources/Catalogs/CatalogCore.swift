@@ -205,7 +205,7 @@ struct CatalogCore: Sendable {
                 if let other = items[item.key] {
                     guard other.item != item else { continue }
                     complaints.append(
-                        "\(id): \(item.service)/\(item.id) is in \(other.thing) as well, and as it is there")
+                        "\(id): \(item.service)/\(item.id) is also defined in \(other.thing), which takes precedence")
                 } else if items.count < rules.itemsMax {
                     items[item.key] = (item, id)
                 } else {
@@ -213,7 +213,7 @@ struct CatalogCore: Sendable {
                 }
             }
         }
-        if left > 0 { complaints.append("\(left) registrations are left out: there are more than \(rules.itemsMax)") }
+        if left > 0 { complaints.append("skipped \(left) instances over the limit of \(rules.itemsMax)") }
         self.complaints = complaints
         let now = items.mapValues(\.item)
         fresh = fresh.filter { now[$0] != nil }
@@ -287,7 +287,7 @@ struct CatalogCore: Sendable {
     var refusalLines: [String] {
         let present = refusals.filter { key, refusal in wanted?[key] == refusal.item }
         return present.sorted { $0.key < $1.key }.map { key, refusal in
-            "\(refusal.item.service)/\(key.id) is not registered: \(refusal.reason)"
+            "failed to register \(refusal.item.service)/\(key.id): \(refusal.reason)"
         }
     }
 }

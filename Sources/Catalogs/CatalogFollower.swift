@@ -138,7 +138,7 @@ package final class CatalogFollower: Sendable {
                     let pause = core.lose(fault, now: time.clock.now, random: &random)
                     if isNews {
                         logger.error(
-                            "\(rules.source): \(fault.reason); what it brought stays as it is",
+                            "\(rules.source): \(fault.reason); keeping the last known instances",
                             metadata: ["next_try_ms": "\(pause)"])
                     }
                     return pause
@@ -221,7 +221,7 @@ package final class CatalogFollower: Sendable {
         if isBack { logger.info("\(rules.source): connected") }
         for complaint in complaints.prefix(Self.complaintsToldMax) { logger.warning("\(complaint)") }
         if complaints.count > Self.complaintsToldMax {
-            logger.warning("\(rules.source): \(complaints.count - Self.complaintsToldMax) more like these")
+            logger.warning("\(rules.source): \(complaints.count - Self.complaintsToldMax) more warnings not shown")
         }
         wish.yield()
     }
@@ -379,10 +379,10 @@ package final class CatalogFollower: Sendable {
             return .overtaken
         case .unavailable(let reason, _):
             let isNews = self.core.withLock { state in
-                defer { state.storeProblem = "the store takes no writes: \(reason)" }
+                defer { state.storeProblem = "the store is not accepting writes: \(reason)" }
                 return state.storeProblem.isEmpty
             }
-            if isNews { logger.error("\(rules.source): the store takes no writes: \(reason)") }
+            if isNews { logger.error("\(rules.source): the store is not accepting writes: \(reason)") }
             return .unavailable
         case .invalid, .limitExceeded: break
         }
@@ -401,7 +401,7 @@ package final class CatalogFollower: Sendable {
         let now = time.clock.monotonicMilliseconds()
         let reason = error.shortText
         self.core.withLock { $0.refused(core.wanted?[change.key], change.key, reason, now: now) }
-        logger.warning("\(rules.source): \(change.key.id) is not registered: \(reason)")
+        logger.warning("\(rules.source): failed to register \(change.key.id): \(reason)")
         return .done
     }
 }
@@ -411,7 +411,7 @@ extension RegistryError {
     fileprivate var shortText: String {
         switch self {
         case .invalid(let field, let value, let expected): "\(field) is \"\(value)\", expected \(expected)"
-        case .limitExceeded(let limit, let value, let bound): "\(limit) would be \(value), at most \(bound) are allowed"
+        case .limitExceeded(let limit, let value, let bound): "\(limit) would be \(value), over the limit of \(bound)"
         default: "\(self)"
         }
     }

@@ -28,17 +28,17 @@ extension WireError: CustomStringConvertible {
     /// What is wrong and where, as half a sentence.
     public var description: String {
         switch self {
-        case .truncated(let offset): "ends too early at octet \(offset)"
-        case .trailingOctets(let offset): "goes on after its end at octet \(offset)"
-        case .labelTooLong(let offset): "label of more than 63 octets at octet \(offset)"
-        case .nameTooLong(let offset): "name of more than 255 octets at octet \(offset)"
-        case .emptyLabel(let offset): "empty label at octet \(offset)"
-        case .badEscape(let offset): "backslash without a character or three digits up to 255 at octet \(offset)"
-        case .reservedLabelType(let offset): "reserved label type at octet \(offset)"
-        case .badPointer(let offset): "compression pointer not allowed here or not backwards at octet \(offset)"
-        case .badName(let offset): "broken name at octet \(offset)"
-        case .badRDATA(let type, let offset): "RDATA not of type \(type) at octet \(offset)"
-        case .messageTooLong(let offset): "message of more than 65535 octets at octet \(offset)"
+        case .truncated(let offset): "truncated at byte \(offset)"
+        case .trailingOctets(let offset): "trailing data at byte \(offset)"
+        case .labelTooLong(let offset): "label longer than 63 bytes at byte \(offset)"
+        case .nameTooLong(let offset): "name longer than 255 bytes at byte \(offset)"
+        case .emptyLabel(let offset): "empty label at byte \(offset)"
+        case .badEscape(let offset): "invalid backslash escape at byte \(offset)"
+        case .reservedLabelType(let offset): "reserved label type at byte \(offset)"
+        case .badPointer(let offset): "invalid compression pointer at byte \(offset)"
+        case .badName(let offset): "malformed name at byte \(offset)"
+        case .badRDATA(let type, let offset): "malformed \(type) RDATA at byte \(offset)"
+        case .messageTooLong(let offset): "message longer than 65535 bytes at byte \(offset)"
         }
     }
 }

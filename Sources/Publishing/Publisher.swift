@@ -95,7 +95,7 @@ package final class Publisher: Sendable {
                 known = nil
                 continue
             }
-            if fault != known { logger.error("\(fault.reason); what is registered stays, and it is asked again") }
+            if fault != known { logger.error("\(fault.reason); keeping the current registrations and retrying") }
             known = fault
             let use = Int64((ContinuousClock.now - begin) / .milliseconds(1))
             try? await Task.sleep(for: .milliseconds(pauses.next(afterUse: use, random: &random)))
@@ -172,7 +172,7 @@ package final class Publisher: Sendable {
             defer { state.awayUntil = nil }
             return state.awayUntil != nil
         }
-        if isBack { logger.info("the registry answers again") }
+        if isBack { logger.info("the registry is reachable again") }
     }
 
     /// Renews leases by one request, where the registry knows such, and gives the steps that are left.
@@ -227,7 +227,7 @@ package final class Publisher: Sendable {
             var plain = service
             plain.check = nil
             lease = try await target.register(plain)
-            logger.warning("\(service.key.id) is registered without its check: \(error.reason)")
+            logger.warning("registered \(service.key.id) without its health check: \(error.reason)")
         }
         logger.info("registered: \(service.key.id) (\(service.key.service))")
         return lease
@@ -243,7 +243,7 @@ package final class Publisher: Sendable {
         for key in try await target.registered() where isLeftover(key.service, key.id) {
             guard !state.withLock({ $0.core.wants(key) }) else { continue }
             try await target.deregister(key, on: nil)
-            logger.info("removed what was left: \(key.id) (\(key.service))")
+            logger.info("removed stale registration: \(key.id) (\(key.service))")
         }
     }
 
@@ -256,7 +256,7 @@ package final class Publisher: Sendable {
             defer { state.awayUntil = .now + .milliseconds(pause) }
             return state.awayUntil == nil
         }
-        if isNews { logger.error("\(fault.reason); it is tried again until it answers") }
+        if isNews { logger.error("\(fault.reason); retrying until the registry responds") }
     }
 }
 
@@ -268,8 +268,8 @@ extension PublisherCore.Step {
 
     fileprivate var words: String {
         switch self {
-        case .register(let service), .refresh(let service): "\(service.key.id) is not registered"
-        case .deregister(let service): "\(service.key.id) cannot be deregistered"
+        case .register(let service), .refresh(let service): "failed to register \(service.key.id)"
+        case .deregister(let service): "failed to deregister \(service.key.id)"
         }
     }
 }

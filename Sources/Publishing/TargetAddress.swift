@@ -37,15 +37,15 @@ package struct TargetAddress: Hashable, Sendable {
     private static let regdns = Usual(port: 8080, setting: "--http 127.0.0.1:8080")
     /// How an address of each kind looks.
     package static let forms = [
-        "consul://HOST:PORT", "consul-tls://HOST:PORT", "consul-unix:///SOCKET", "consulkv://HOST:PORT/FOLDER",
-        "consulkv-unix:///SOCKET:/FOLDER", "etcd://HOST:PORT/FOLDER", "skydns2://HOST:PORT/DOMAIN",
+        "consul://HOST:PORT", "consul-tls://HOST:PORT", "consul-unix:///SOCKET", "consulkv://HOST:PORT/PREFIX",
+        "consulkv-unix:///SOCKET:/PREFIX", "etcd://HOST:PORT/PREFIX", "skydns2://HOST:PORT/DOMAIN",
         "regdns://HOST:PORT",
     ]
-    private static let remedy = "write one like \(forms.joined(separator: ", "))"
+    private static let remedy = "use one of \(forms.joined(separator: ", "))"
 
     package init(_ text: String) throws(Problem) {
         guard let colon = text.firstIndex(of: ":") else {
-            throw Problem(why: "names no kind of registry", remedy: Self.remedy)
+            throw Problem(why: "has no URL scheme", remedy: Self.remedy)
         }
         let kind = text[..<colon]
         let rest = text[text.index(after: colon)...]
@@ -65,16 +65,17 @@ package struct TargetAddress: Hashable, Sendable {
             let (origin, domain, isNamed) = try Self.place(rest, Self.etcd)
             guard !domain.isEmpty, !domain.contains("/") else {
                 throw Problem(
-                    why: "names no domain", remedy: "write SkyDNS's behind the host, like skydns2:///skydns.local")
+                    why: "has no valid domain",
+                    remedy: "put the SkyDNS domain in the path, as in skydns2:///skydns.local")
             }
             self.init(origin, .skyDNS(domain: domain), isNamed ? nil : Self.etcd.setting)
         case "regdns":
             let (origin, path, isNamed) = try Self.place(rest, Self.regdns)
-            guard path.isEmpty else { throw Problem(why: "has a path", remedy: "write regdns://HOST:PORT alone") }
+            guard path.isEmpty else { throw Problem(why: "must not have a path", remedy: "use regdns://HOST:PORT") }
             self.init(origin, .regdns, isNamed ? nil : Self.regdns.setting)
         default:
             throw Problem(
-                why: "names a kind of registry that regdns does not write to", remedy: Self.remedy)
+                why: "has an unsupported URL scheme", remedy: Self.remedy)
         }
     }
 
@@ -90,8 +91,8 @@ package struct TargetAddress: Hashable, Sendable {
         let parts = path.split(separator: ":", maxSplits: 1)
         guard let socket = parts.first, socket.hasPrefix("/"), parts.count == (hasKeys ? 2 : 1) else {
             throw Problem(
-                why: "names no socket" + (hasKeys ? " with a folder" : ""),
-                remedy: "write one like " + (hasKeys ? "consulkv-unix:///run/consul.sock:/FOLDER" : Self.forms[2]))
+                why: "needs an absolute socket path" + (hasKeys ? " and a key prefix" : ""),
+                remedy: "use the form " + (hasKeys ? "consulkv-unix:///run/consul.sock:/PREFIX" : Self.forms[2]))
         }
         self.init(
             HTTPOrigin(socket: String(socket)), hasKeys ? .consulKeys(folder: Self.trimmed(parts[1])) : .consul, nil)
@@ -109,7 +110,7 @@ package struct TargetAddress: Hashable, Sendable {
         let host = authority.isEmpty ? "127.0.0.1" : authority
         guard path.isEmpty || path.hasPrefix("/"), !rest.contains(where: { "?#".contains($0) }),
             let url = HTTPURL(scheme + host + (hasPort ? "" : ":\(usual.port)"))
-        else { throw Problem(why: "is no address of a registry", remedy: remedy) }
+        else { throw Problem(why: "is not a valid registry URL", remedy: remedy) }
         return (url.origin, trimmed(path), !authority.isEmpty)
     }
 

@@ -48,7 +48,7 @@ package struct TargetServer: Sendable {
         guard !(200..<300).contains(reply.status), !accepted.contains(reply.status) else { return reply }
         // A busy server and one without a leader say so; all else would be said again.
         let isAway = reply.status >= 500 || [408, 429].contains(reply.status)
-        let reason = "\(agent.origin) answers with status \(reply.status)\(words(reply))"
+        let reason = "\(agent.origin) responded with status \(reply.status)\(words(reply))"
         throw TargetFault(isAway ? .away : .refused, reason)
     }
 
@@ -57,7 +57,7 @@ package struct TargetServer: Sendable {
         let reply = try await ask(.GET, target, accepting: accepted)
         guard (200..<300).contains(reply.status) else { return nil }
         guard let value = try? JSONValue.parse(reply.body) else {
-            throw TargetFault(.away, "\(agent.origin) answers with something that is no JSON")
+            throw TargetFault(.away, "\(agent.origin) responded with invalid JSON")
         }
         return value
     }

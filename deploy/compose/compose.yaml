@@ -1,9 +1,9 @@
-# Three nodes that hold the same registrations. docs/guides/docker.md says how to start and use them.
+# A three-node regdns cluster. See docs/guides/docker.md.
 x-node: &node
   image: ${REGDNS_IMAGE:-regdns:latest}
   environment:
     REGDNS_GOSSIP: 0.0.0.0:7946
-    REGDNS_GOSSIP_KEY: ${GOSSIP_KEY:?make one first, as docs/guides/docker.md says}
+    REGDNS_GOSSIP_KEY: ${GOSSIP_KEY:?generate a gossip key first, see docs/guides/docker.md}
     REGDNS_JOIN: n1,n2,n3
   restart: unless-stopped
   read_only: true
@@ -11,8 +11,8 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
 
 services:
-  # Any node takes and answers everything; for one address leave the ports of the others out. They are published for
-  # this machine alone, since nobody is asked who they are.
+  # Every node accepts writes and answers queries, so publishing the ports of one node is enough. The ports are
+  # published on loopback only because authentication is off.
   n1:
     <<: *node
     hostname: n1

@@ -1,5 +1,5 @@
-# The image of regdns: 'make image' builds it, docs/guides/docker.md says how it is used.
-# scripts/image.py reads the instructions behind the last COPY as well, for the archive that it makes without an engine.
+# The regdns container image. Build it with 'make image'; see docs/guides/docker.md.
+# scripts/image.py also reads the instructions after the last COPY when it builds the image without Docker.
 FROM swift:6.2-bookworm AS build
 WORKDIR /source
 COPY . .

@@ -1,5 +1,5 @@
-# The rights to follow the namespace that it is applied to, in the place of the ClusterRole of regdns.yaml and its binding.
-# regdns has to be told which one: --catalog-kubernetes-namespace.
+# Lets regdns watch only the namespace this is applied to. Use it instead of the ClusterRole and ClusterRoleBinding in
+# regdns.yaml, and pass the namespace with --catalog-kubernetes-namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: regdns}

@@ -1,4 +1,4 @@
-# Three nodes of regdns that answer for the services of all namespaces. docs/guides/kubernetes.md says how to start and use them.
+# A three-node regdns cluster that resolves the services of all namespaces. See docs/guides/kubernetes.md.
 apiVersion: v1
 kind: Namespace
 metadata: {name: regdns}
@@ -7,7 +7,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata: {name: regdns, namespace: regdns}
 ---
-# All that regdns reads. It changes nothing.
+# regdns needs only read access.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: regdns}
@@ -26,7 +26,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: regdns}
 subjects:
 - {kind: ServiceAccount, name: regdns, namespace: regdns}
 ---
-# Where clients ask.
+# The DNS address for clients.
 apiVersion: v1
 kind: Service
 metadata: {name: regdns, namespace: regdns}
@@ -36,7 +36,7 @@ spec:
   - {name: dns, port: 53, targetPort: dns, protocol: UDP}
   - {name: dns-tcp, port: 53, targetPort: dns-tcp, protocol: TCP}
 ---
-# By which the nodes find each other, also before they are ready.
+# A headless service through which the nodes find each other, even before they are ready.
 apiVersion: v1
 kind: Service
 metadata: {name: regdns-gossip, namespace: regdns}
@@ -65,7 +65,7 @@ spec:
       labels: {app.kubernetes.io/name: regdns}
     spec:
       serviceAccountName: regdns
-      # Kubernetes would set REGDNS_PORT and the like, which regdns takes for settings that are misspelt.
+      # Service links would set variables such as REGDNS_PORT, which regdns treats as misspelled settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -93,7 +93,7 @@ spec:
         # [::] accepts IPv4 and IPv6.
         - --dns=[::]:5354
         - --forward=off
-        # Others can neither read nor change registrations over HTTP.
+        # The HTTP API has no authentication here, so it listens on loopback only.
         - --http=127.0.0.1:8080
         - --etcd=off
         - --metrics=[::]:9102
@@ -117,7 +117,7 @@ spec:
           exec: {command: [regdns, ready]}
           periodSeconds: 5
           timeoutSeconds: 5
-        # A node whose registry hangs does not answer there.
+        # /metrics stops responding if the registry hangs.
         livenessProbe:
           httpGet: {path: /metrics, port: metrics}
           initialDelaySeconds: 30
@@ -132,7 +132,7 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: gossip-key, mountPath: /run/secrets/regdns, readOnly: true}
-        # What a node knows when it starts again in the same pod. All of it is also at the others.
+        # Survives container restarts. A replacement pod gets its data from the other nodes.
         - {name: data, mountPath: /var/lib/regdns}
       volumes:
       - name: data

@@ -106,8 +106,8 @@ package struct ContainerRules: Hashable, Sendable {
                 endpoint: HostPort.text(address, number), tags: tags, status: isOut ? "OUT_OF_SERVICE" : "UP",
                 metadata: words.json, dnsTTL: checkIntervals.map(CatalogItem.dnsTTL).reduce(dnsTTL, min)))
         let doubts = [
-            doubt, container.tagProblem.map { "has no common tags: the template \($0)" },
-            words.program.map { "its check \($0) is not run, for it is a program; use a HEALTHCHECK" },
+            doubt, container.tagProblem.map { "skipped the common tags because the template \($0)" },
+            words.program.map { "\($0) is ignored because regdns does not run commands; use a HEALTHCHECK" },
         ]
         reading.complaints += doubts.compactMap { $0 }.map { "\(id): \($0)" }
     }
@@ -184,7 +184,7 @@ package struct ContainerRules: Hashable, Sendable {
         if let address { return (address, nil) }
         guard ["default", "bridge", "host"].contains(container.networkMode) else {
             let isElsewhere = port.inner != port.binding.port
-            let doubt = "port \(port.binding.port) is the machine's, and its address the container's, as in Registrator"
+            let doubt = "registered the container's address with host port \(port.binding.port), as Registrator does"
             return (
                 container.networkAddresses[container.networkMode] ?? "",
                 isElsewhere ? doubt + "; set \(flagStart)ip or \(flagStart)internal" : nil
@@ -192,7 +192,7 @@ package struct ContainerRules: Hashable, Sendable {
         }
         guard ["", "0.0.0.0"].contains(port.binding.address) else { return (port.binding.address, nil) }
         guard let hostAddress = seen.hostAddress else {
-            return ("0.0.0.0", "the name \(hostName) does not resolve; set \(flagStart)ip")
+            return ("0.0.0.0", "host name \(hostName) does not resolve; set \(flagStart)ip")
         }
         return (hostAddress, nil)
     }

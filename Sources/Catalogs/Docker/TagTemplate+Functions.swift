@@ -40,22 +40,24 @@ extension TagTemplate {
 
         // MARK: Arguments
 
-        private func wrong(_ what: String) -> Problem { Problem("gives \(rawValue) \(what)") }
+        private func wrong(_ what: String) -> Problem { Problem("calls \(rawValue) with \(what)") }
 
         private func text(_ value: JSONValue) throws(Problem) -> String {
-            guard let text = value.stringValue else { throw wrong("something that is no text") }
+            guard let text = value.stringValue else { throw wrong("a value that is not a string") }
             return text
         }
 
         private func number(_ value: JSONValue) throws(Problem) -> Int {
-            guard let number = value.int64Value.flatMap({ Int(exactly: $0) }) else { throw wrong("no whole number") }
+            guard let number = value.int64Value.flatMap({ Int(exactly: $0) }) else {
+                throw wrong("a value that is not an integer")
+            }
             return number
         }
 
         private func texts(_ value: JSONValue) throws(Problem) -> [String] {
             // An engine says null for an empty list.
             if case .null = value { return [] }
-            guard let values = value.arrayValue else { throw wrong("something that is no list") }
+            guard let values = value.arrayValue else { throw wrong("a value that is not a list") }
             return values.map(TagTemplate.shown)
         }
 
@@ -67,7 +69,7 @@ extension TagTemplate {
             let octets = Array(whole.utf8)
             let start = try number(given[1])
             let end = given.count == 3 ? try number(given[2]) : octets.count
-            guard start >= 0, end >= 0 else { throw wrong("a place before the text") }
+            guard start >= 0, end >= 0 else { throw wrong("a negative index") }
             guard start <= octets.count, end <= octets.count else { return whole }
             return String(decoding: octets[start..<(end < start ? octets.count : end)], as: UTF8.self)
         }
@@ -88,19 +90,19 @@ extension TagTemplate {
         /// A negative number means all.
         private func replace(_ given: [JSONValue]) throws(Problem) -> String {
             let (count, old, new) = (try number(given[0]), try text(given[1]), try text(given[2]))
-            guard !old.isEmpty else { throw wrong("nothing to look for") }
+            guard !old.isEmpty else { throw wrong("an empty search string") }
             return try text(given[3]).replacing(old, with: new, maxReplacements: count < 0 ? .max : count)
         }
 
         private func matches(_ given: [JSONValue]) throws(Problem) -> [String] {
             let pattern = try text(given[0])
-            guard let expression = try? Regex(pattern) else { throw wrong("no regular expression") }
+            guard let expression = try? Regex(pattern) else { throw wrong("an invalid regular expression") }
             return try texts(given[1]).filter { $0.firstMatch(of: expression) != nil }
         }
 
         /// A member of a JSON text, by names with `::` between them.
         private func member(_ given: [JSONValue]) throws(Problem) -> JSONValue {
-            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else { throw wrong("no JSON") }
+            guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else { throw wrong("invalid JSON") }
             for name in try text(given[1]).split(separator: "::") {
                 guard case .object(let members) = value, let found = members.last(where: { $0.0 == name }) else {
                     return .string("")

@@ -85,7 +85,7 @@ package struct TagTemplate: Hashable, Sendable {
                 } else if case .object(let members) = value, members.contains(where: { $0.0 == name }) {
                     value = .null
                 } else {
-                    throw Problem("has no .\(names[...place].joined(separator: "."))")
+                    throw Problem("refers to the unknown field .\(names[...place].joined(separator: "."))")
                 }
             }
             return value

@@ -40,7 +40,7 @@ struct TagTemplateReader {
     private mutating func pipeline(until end: Token) throws(TagTemplate.Problem) -> [TagTemplate.Command] {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= Self.depthMax else { throw Problem("has too many parentheses") }
+        guard depth <= Self.depthMax else { throw Problem("has too many nested parentheses") }
         var commands: [TagTemplate.Command] = []
         var command = TagTemplate.Command()
         while true {
@@ -50,14 +50,14 @@ struct TagTemplateReader {
                 commands.append(try checked(command, isFirst: commands.isEmpty))
                 if token == end { return commands }
                 command = TagTemplate.Command()
-            case .end, .close: throw Problem("has a parenthesis without the other one")
+            case .end, .close: throw Problem("has unbalanced parentheses")
             case .open: command.terms.append(.pipeline(try pipeline(until: .close)))
             case .path(let names): command.terms.append(.path(names))
             case .text(let text): command.terms.append(.text(text))
             case .number(let number): command.terms.append(.number(number))
             case .word(let name):
                 guard command.function == nil, command.terms.isEmpty else {
-                    throw Problem("has \(name) where a value is expected; write it in parentheses")
+                    throw Problem("uses \(name) as an argument without parentheses around the call")
                 }
                 command.function = try Self.function(name)
             }
@@ -66,9 +66,9 @@ struct TagTemplateReader {
 
     private static func function(_ name: Substring) throws(TagTemplate.Problem) -> TagTemplate.Function {
         if let function = TagTemplate.Function(rawValue: String(name)) { return function }
-        if name == "httpGet" { throw Problem("asks for httpGet, and a template asks nobody here") }
+        if name == "httpGet" { throw Problem("uses httpGet, which is not supported") }
         let known = TagTemplate.Function.allCases.map(\.rawValue).joined(separator: ", ")
-        throw Problem("has \(name), which is none of the functions that are known here: \(known)")
+        throw Problem("uses the unknown function \(name) (supported: \(known))")
     }
 
     /// Whether it has what it needs; what comes through a pipe is an argument as well.
@@ -81,7 +81,7 @@ struct TagTemplateReader {
             return command
         }
         guard function.count.contains(count) else {
-            throw Problem("gives \(function.rawValue) \(count) arguments, and it takes \(function.count.upperBound)")
+            throw Problem("calls \(function.rawValue) with \(count) arguments instead of \(function.count.upperBound)")
         }
         return command
     }
@@ -99,14 +99,14 @@ struct TagTemplateReader {
             rest = rest.dropFirst(3).drop(while: \.isWhitespace)
             return .end
         }
-        guard let first = rest.first else { throw Problem("has {{ without }}") }
+        guard let first = rest.first else { throw Problem("has an unclosed {{") }
         switch first {
         case "|", "(", ")":
             rest.removeFirst()
             return first == "|" ? .pipe : first == "(" ? .open : .close
         case "`":
             let text = rest.dropFirst().prefix { $0 != "`" }
-            guard text.endIndex < rest.endIndex else { throw Problem("has a text without its end") }
+            guard text.endIndex < rest.endIndex else { throw Problem("has an unterminated string") }
             rest = rest[text.endIndex...].dropFirst()
             return .text(String(text))
         case "\"": return .text(try quoted())
@@ -117,7 +117,7 @@ struct TagTemplateReader {
             if word.hasPrefix(".") { return .path(try Self.path(word)) }
             if let number = Int(word) { return .number(number) }
             guard word.allSatisfy({ $0.isLetter || $0.isNumber }) else {
-                throw Problem("has \(word), which is not understood here")
+                throw Problem("has the unsupported syntax \(word)")
             }
             return .word(word)
         }
@@ -127,7 +127,7 @@ struct TagTemplateReader {
         if word == "." { return [] }
         let names = word.dropFirst().split(separator: ".", omittingEmptySubsequences: false)
         guard names.allSatisfy({ !$0.isEmpty && $0.allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" } }) else {
-            throw Problem("has \(word), which is no path like .Config.Image")
+            throw Problem("has the invalid field path \(word) (expected one such as .Config.Image)")
         }
         return names.map(String.init)
     }
@@ -141,7 +141,7 @@ struct TagTemplateReader {
             end = rest.index(after: end)
         }
         guard end < rest.endIndex, let text = try? JSONValue.parse(Array(rest[...end].utf8)).stringValue else {
-            throw Problem("has a text without its end, or with an escape that is not understood here")
+            throw Problem("has an unterminated string or an invalid escape")
         }
         rest = rest[end...].dropFirst()
         return text

@@ -136,7 +136,7 @@ package struct ClusterPicture: Sendable {
         ) { pods[ObjectName(namespace: service.namespace, name: $0)] }
         if parts.contains(where: \.isCut) {
             reading.complaints.append(
-                "\(service) has more endpoints than the 1,000 that Endpoints tell; let regdns read EndpointSlices")
+                "\(service) is truncated to 1,000 addresses by the Endpoints API; let regdns read EndpointSlices")
         }
         return reading
     }

@@ -93,7 +93,7 @@ package struct ClusterList: Sendable {
         let list = try ClusterObject(parsing: text)
         // Whatever else a proxy says instead must not be taken for a cluster without services.
         guard list.hasItems || kind != .endpoints else {
-            throw JSONError(offset: text.count, expected: "a list with items")
+            throw JSONError(offset: text.count, expected: "a list with an items field")
         }
         return (list.metadata.version, list.metadata.next)
     }
@@ -121,7 +121,7 @@ package enum ClusterNews: Sendable {
             }
         }
         try reader.finish()
-        guard let object else { throw JSONError(offset: line.count, expected: "an object of Kubernetes") }
+        guard let object else { throw JSONError(offset: line.count, expected: "a Kubernetes object") }
         let version = object.metadata.version
         switch type {
         case "ADDED", "MODIFIED": self = .changed(rules.object(object, kind), version: version)

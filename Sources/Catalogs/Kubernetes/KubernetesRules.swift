@@ -103,8 +103,8 @@ package struct KubernetesRules: Sendable {
             for port in group.ports {
                 guard 1...65_535 ~= port.number else { continue }
                 guard let type = Self.type(port) else {
-                    let transport = port.transport.isEmpty ? "no protocol" : port.transport
-                    complaints.insert("\(service): port \(port.number) over \(transport) is left out")
+                    let transport = port.transport.isEmpty ? "none" : port.transport
+                    complaints.insert("\(service): skipped port \(port.number) with unsupported protocol \(transport)")
                     continue
                 }
                 for endpoint in group.endpoints where endpoint.isReady || showsAll {

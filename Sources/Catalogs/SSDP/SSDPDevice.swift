@@ -17,8 +17,9 @@ package struct SSDPDevice: Hashable, Sendable {
     /// What it registers. The path of the URL has no place in an address; it stays in the metadata.
     package var reading: CatalogReading {
         guard case .understood(let host, let port) = EndpointAddress(Self.withoutZone(location)), port > 0 else {
-            let why = location.isEmpty ? "tells no LOCATION" : "is at \"\(location.prefix(200))\", which is no address"
-            return CatalogReading(complaints: ["\(service) of the device \(device) \(why)"])
+            let why =
+                location.isEmpty ? "has no LOCATION header" : "has the invalid LOCATION \"\(location.prefix(200))\""
+            return CatalogReading(complaints: ["\(service) on device \(device) \(why)"])
         }
         let metadata = JSONValue.object([("location", .string(location)), ("urn", .string(urn))])
         return CatalogReading(items: [

@@ -50,15 +50,15 @@ extension RecordTextParser {
         let second = UInt8(try number(limit: isRelay ? 3 : 0xff))
         rdata += isRelay ? [first << 7 | second] : [first, second]
         if let field = Gateway.field(ofType: isRelay ? second : first) { return try read(field) }
-        _ = try convert("a dot, for type 0") { $0.elementsEqual([UInt8(ascii: ".")]) ? true : nil }
+        _ = try convert("a dot, because the gateway type is 0") { $0.elementsEqual([UInt8(ascii: ".")]) ? true : nil }
     }
 
     mutating func readHostIdentity() throws(RecordTextError) {
         let algorithm = UInt8(try number(limit: 0xff))
-        let tag = try convert("a tag of up to 255 octets in hexadecimal") { text in
+        let tag = try convert("a hexadecimal tag of at most 255 bytes") { text in
             HexText.decode(Array(text)).flatMap { (1...255).contains($0.count) ? $0 : nil }
         }
-        let key = try convert("a key in base 64") { text in
+        let key = try convert("a base64 key") { text in
             Base64Text.decode(text, isOnlyForm: true).flatMap { (1...0xffff).contains($0.count) ? $0 : nil }
         }
         rdata += [UInt8(tag.count), algorithm]

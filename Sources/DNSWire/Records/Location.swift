@@ -90,7 +90,7 @@ extension RecordTextParser {
         rdata.append(0)
         // One metre across, known to ten kilometres and, upwards, to ten metres.
         for usual in [0x12, 0x16, 0x13] as [UInt8] {
-            rdata.append(tokens.isEmpty ? usual : try convert("metres such as 10m") { Location.size($0) })
+            rdata.append(tokens.isEmpty ? usual : try convert("a size in metres such as 10m") { Location.size($0) })
         }
         for number in [latitude, longitude, altitude] { rdata.append(bigEndian: number) }
     }

@@ -41,10 +41,10 @@ enum PortBitmap {
 
 extension RecordTextParser {
     mutating func readPorts() throws(RecordTextError) {
-        rdata.append(try convert("a protocol's number, or a name such as tcp") { PortBitmap.ipProtocol($0) })
+        rdata.append(try convert("a protocol number, or a name such as tcp") { PortBitmap.ipProtocol($0) })
         var ports: [UInt16] = []
         while !tokens.isEmpty {
-            ports.append(try convert("a port's number, or a name such as smtp") { PortBitmap.port($0) })
+            ports.append(try convert("a port number, or a name such as smtp") { PortBitmap.port($0) })
         }
         rdata += PlainBitmap.encode(ports)
     }

@@ -34,7 +34,7 @@ public enum RecordText {
         if isGeneric(type: type, tokens) { return try parseGeneric(type: type, tokens: tokens.dropFirst()) }
         guard let fields = RDATAForm.fields(of: type) else {
             throw RecordTextError(
-                field: "\(type) data", value: tokens.first?.text ?? "", expected: "\\# <octets> <hexadecimal digits>")
+                field: "\(type) data", value: tokens.first?.text ?? "", expected: "\\# <length> <hexadecimal digits>")
         }
         var parser = RecordTextParser(type: type, tokens: tokens, origin: origin)
         for field in fields { try parser.read(field) }
@@ -48,7 +48,7 @@ public enum RecordText {
         do {
             _ = try lexer.next(into: &tokens)
         } catch {
-            throw RecordTextError(field: "\(type) data", value: text, expected: "closed quotes and parentheses")
+            throw RecordTextError(field: "\(type) data", value: text, expected: "balanced quotes and parentheses")
         }
         return try parse(type: type, tokens: tokens[...], origin: origin)
     }
@@ -97,12 +97,12 @@ public enum RecordText {
         guard let rdata = HexText.decode(digits), rdata.count == Int(count) else {
             throw RecordTextError(
                 field: "RDATA", value: TextToken(octets: digits[...]).text,
-                expected: "\(count) octets as hexadecimal digits")
+                expected: "\(count) bytes in hexadecimal")
         }
         guard RDATAForm.isSound(type: type, rdata: rdata) else {
             throw RecordTextError(
                 field: "RDATA", value: TextToken(octets: digits[...]).text,
-                expected: "octets in the form of type \(type)")
+                expected: "valid \(type) RDATA")
         }
         return rdata
     }

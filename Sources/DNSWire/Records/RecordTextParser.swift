@@ -15,11 +15,11 @@ struct RecordTextParser {
 
     mutating func finish() throws(RecordTextError) -> [UInt8] {
         if let rest = tokens.first {
-            throw RecordTextError(field: "\(type) data", value: rest.text, expected: "nothing more")
+            throw RecordTextError(field: "\(type) data", value: rest.text, expected: "the end of the record")
         }
         guard rdata.count <= RecordText.lengthMax else {
             throw RecordTextError(
-                field: "\(type) data", value: "\(rdata.count) octets", expected: "at most \(RecordText.lengthMax)")
+                field: "\(type) data", value: "\(rdata.count) bytes", expected: "at most \(RecordText.lengthMax)")
         }
         return rdata
     }
@@ -29,8 +29,8 @@ struct RecordTextParser {
         case .octet: rdata.append(UInt8(truncatingIfNeeded: try number(limit: 0xff)))
         case .uint16: rdata.append(bigEndian: UInt16(truncatingIfNeeded: try number(limit: 0xffff)))
         case .uint32: rdata.append(bigEndian: try number(limit: .max))
-        case .period: rdata.append(bigEndian: try convert("a time such as 3600 or 1h") { NumberText.seconds($0) })
-        case .time: rdata.append(bigEndian: try convert("a time as YYYYMMDDHHmmSS") { TimeText.decode($0) })
+        case .period: rdata.append(bigEndian: try convert("a duration such as 3600 or 1h") { NumberText.seconds($0) })
+        case .time: rdata.append(bigEndian: try convert("a timestamp as YYYYMMDDHHmmSS") { TimeText.decode($0) })
         case .code(let names):
             let number = try convert("a number, or a name such as \(names.example)") { names.number($0) }
             if names.octets == 2 { rdata.append(UInt8(number >> 8)) }
@@ -56,14 +56,14 @@ struct RecordTextParser {
             try readCounted("hexadecimal digits, or -") {
                 $0.elementsEqual("-".utf8) ? [] : HexText.decode(Array($0))
             }
-        case .base32String: try readCounted("base 32") { Base32Text.decode($0) }
+        case .base32String: try readCounted("base32") { Base32Text.decode($0) }
         case .notation(let notation): rdata += try convert(notation.expected) { notation.decode($0) }
         case .quotedRest: rdata.append(contentsOf: try unescaped(next("a quoted string"), limit: RecordText.lengthMax))
         case .hexRest: rdata.append(contentsOf: try rest("hexadecimal digits", HexText.decode))
-        case .base64Rest: rdata.append(contentsOf: try rest("base 64") { Base64Text.decode($0, isOnlyForm: true) })
+        case .base64Rest: rdata.append(contentsOf: try rest("base64") { Base64Text.decode($0, isOnlyForm: true) })
         case .base64OrNothing: if !tokens.isEmpty { try read(.base64Rest) }
         case .base64OrDash:
-            rdata += try rest("base 64, or -") {
+            rdata += try rest("base64, or -") {
                 $0.elementsEqual("-".utf8) ? [] : Base64Text.decode($0, isOnlyForm: true)
             }
         case .typeBitmap: try readTypeBitmap()
@@ -132,9 +132,9 @@ struct RecordTextParser {
 
     private func unescaped(_ token: TextToken, limit: Int) throws(RecordTextError) -> [UInt8] {
         guard let octets = NameText.unescaped(token.octets) else {
-            throw refused(token, expected: "characters and \\DDD up to \\255")
+            throw refused(token, expected: "valid escapes (\\DDD is at most \\255)")
         }
-        guard octets.count <= limit else { throw refused(token, expected: "at most \(limit) octets") }
+        guard octets.count <= limit else { throw refused(token, expected: "at most \(limit) bytes") }
         return octets
     }
 

@@ -53,13 +53,13 @@ enum ServiceParameters {
                 left = left.dropFirst()
             }
             guard let key = key(token.octets[..<(equals ?? token.octets.endIndex)]) else {
-                throw Refusal(item: token, expected: "a parameter's name, or key0 to key65534")
+                throw Refusal(item: token, expected: "a parameter name, or key0 to key65534")
             }
             guard let value = value(of: key, text), value.count <= 0xffff else {
-                throw Refusal(item: token, expected: "a value in the form of \(name(of: key))")
+                throw Refusal(item: token, expected: "a valid \(name(of: key)) value")
             }
             guard values.updateValue(value, forKey: key) == nil else {
-                throw Refusal(item: token, expected: "each parameter once")
+                throw Refusal(item: token, expected: "each parameter only once")
             }
         }
         var octets: [UInt8] = []

@@ -25,8 +25,8 @@ enum OctetNotation: Hashable, Sendable {
     /// What may stand there, for messages.
     var expected: String {
         switch self {
-        case .eui48: "six octets such as 00-00-5e-00-53-2a"
-        case .eui64: "eight octets such as 00-00-5e-ef-10-00-00-2a"
+        case .eui48: "six bytes such as 00-00-5e-00-53-2a"
+        case .eui64: "eight bytes such as 00-00-5e-ef-10-00-00-2a"
         case .locator: "four groups such as 2001:db8:1140:1000"
         case .nsap: "0x and hexadecimal digits"
         case .atm: "hexadecimal digits, or + and a telephone number"

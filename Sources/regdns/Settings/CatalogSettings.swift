@@ -1,11 +1,11 @@
 import Catalogs
 
 enum CatalogSettings: SettingSection {
-    static let title = "Catalogs: services that do not register themselves"
+    static let title = "Discovery sources"
 
     static let files = Setting(
         "catalog-files", "DIR", .path, variables: [DropInVariable("A8_FS_CATALOG")],
-        help: "Folder of registrations in files, NAMESPACE.json or .yaml; followed as they change.")
+        help: "Directory of catalog files (NAMESPACE.json or NAMESPACE.yaml), watched for changes.")
 
     /// Declares the setting for the DNS TTL of a source's instances.
     static func dnsTTL(_ name: String, help: String) -> Setting<Int> {

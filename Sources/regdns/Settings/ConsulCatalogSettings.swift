@@ -1,10 +1,11 @@
 /// The settings of `--catalog-consul`.
 enum ConsulCatalogSettings {
     static let flags = RegistryAddresses.Flags(
-        "catalog-consul", whose: "its",
-        help: "Consul whose services are registered here; several: servers of the same.")
+        "catalog-consul", product: "Consul",
+        help: "Mirror the services of this Consul server. Further URLs are used for failover.")
     static let token = Setting(
-        "catalog-consul-token-file", "FILE", .path, help: "File with a token that may read its services.")
+        "catalog-consul-token-file", "FILE", .path,
+        help: "File with a Consul ACL token that can read services and nodes.")
 
     static let all: [SettingSpec] = [flags.urls.spec] + others
     /// Those that say nothing without a server.
@@ -24,13 +25,15 @@ struct ConsulCatalogChoice: Sendable {
             return nil
         }
         self.addresses = addresses
-        let remedy = "name a file that holds the token alone"
+        let remedy = "use a file that contains only the token"
         guard let file = SecretFile(ConsulCatalogSettings.token, values, remedy: remedy) else {
             token = nil
             return
         }
         let octets = try file.read()
-        guard octets.allSatisfy({ 0x21...0x7e ~= $0 }) else { throw file.error("holds more than one word") }
+        guard octets.allSatisfy({ 0x21...0x7e ~= $0 }) else {
+            throw file.error("contains spaces or non-ASCII characters")
+        }
         token = String(decoding: octets, as: UTF8.self)
     }
 }

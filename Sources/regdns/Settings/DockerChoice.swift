@@ -5,43 +5,49 @@ import TLS
 /// The settings of `--catalog-docker`, by the names of Registrator's flags.
 enum DockerSettings {
     static let engine = Setting(
-        "catalog-docker", "URL", .url, help: "Docker engine: unix:///var/run/docker.sock or tcp://HOST:PORT.")
+        "catalog-docker", "URL", .url,
+        help: "Register the containers of this Docker engine: unix:///var/run/docker.sock or tcp://HOST:PORT.")
     static let authority = Setting(
-        "catalog-docker-ca", "FILE", .path, help: "Authority of the engine's certificate (PEM).")
+        "catalog-docker-ca", "FILE", .path, help: "CA bundle for verifying the Docker engine (PEM).")
     static let certificate = Setting(
-        "catalog-docker-cert", "FILE", .path, help: "Certificate that the engine asks for (PEM).")
-    static let key = Setting("catalog-docker-key", "FILE", .path, help: "Its key (PEM).")
-    static let address = Setting("catalog-docker-ip", "IP", .text, help: "Address of published ports.")
+        "catalog-docker-cert", "FILE", .path, help: "Client certificate for the Docker engine (PEM).")
+    static let key = Setting(
+        "catalog-docker-key", "FILE", .path, help: "Private key of the Docker client certificate (PEM).")
+    static let address = Setting("catalog-docker-ip", "IP", .text, help: "IP address to register for published ports.")
     static let isInternal = Setting(
         "catalog-docker-internal", "BOOL", .boolean, default: "false",
-        help: "Register the ports inside the container.")
+        help: "Register container addresses and exposed ports instead of published ports.")
     static let isExplicit = Setting(
         "catalog-docker-explicit", "BOOL", .boolean, default: "false",
-        help: "Only what has a name by SERVICE_NAME.")
+        help: "Register only containers that set SERVICE_NAME or SERVICE_<port>_NAME.")
     static let addressLabel = Setting(
-        "catalog-docker-use-ip-from-label", "LABEL", .text, help: "Label that holds the address.")
+        "catalog-docker-use-ip-from-label", "LABEL", .text,
+        help: "Container label that contains the IP address to register.")
     static let tags = Setting(
-        "catalog-docker-tags", "TAGS", .text, help: "Tags for all services, templates like {{.Name}} included.")
+        "catalog-docker-tags", "TAGS", .text,
+        help: "Comma-separated tags for every container; may use templates such as {{.Name}}.")
     static let lease = Setting(
         "catalog-docker-ttl", "SECONDS", .seconds, default: "60",
-        help: "How long registrations stay when this node has gone.")
+        help: "Lease of container instances: how long they remain after this node stops.")
     static let renewal = Setting(
-        "catalog-docker-ttl-refresh", "SECONDS", .seconds, note: "a third of it",
-        help: "How often they are renewed.")
+        "catalog-docker-ttl-refresh", "SECONDS", .seconds, note: "a third of the lease",
+        help: "Interval between lease renewals for container instances.")
     static let dnsTTL = CatalogSettings.dnsTTL(
-        "catalog-docker-dns-ttl", help: "How long DNS responses with containers may be cached.")
+        "catalog-docker-dns-ttl", help: "TTL of DNS records for containers.")
     static let relist = Setting(
-        "catalog-docker-resync", "SECONDS", .seconds, default: "600", help: "How often everything is listed again.")
+        "catalog-docker-resync", "SECONDS", .seconds, default: "600",
+        help: "Interval between full listings of containers.")
     static let cleanup = Setting(
         "catalog-docker-cleanup", "BOOL", .boolean, default: "false",
-        help: "Remove what Registrator has registered.")
+        help: "Remove instances left behind by Registrator.")
     static let deregister = Setting(
         "catalog-docker-deregister", "always|on-success", .choice("always", "on-success"), default: "always",
-        help: "When a container that ended is deregistered.")
+        help: "Deregister a container whenever it exits, or only when it exits successfully.")
     static let hostName = Setting(
-        "catalog-docker-hostname", "NAME", .text, note: "host name", help: "Host name in the ids.")
+        "catalog-docker-hostname", "NAME", .text, note: "host name", help: "Host name to use in instance IDs.")
     static let hostAddress = Setting(
-        "catalog-docker-host-address", "IP", .text, note: "what its name means here", help: "Address of the host.")
+        "catalog-docker-host-address", "IP", .text, note: "resolved from the host name",
+        help: "IP address of the Docker host, for ports published on 0.0.0.0.")
 
     static let all = [engine.spec] + others
     /// Those that say nothing without an engine.
@@ -80,13 +86,13 @@ struct DockerChoice: Sendable {
         guard let origin = DockerEngine.origin(text, isSecure: files.first != nil) else {
             throw UserError(
                 what: values.place(DockerSettings.engine.spec.name),
-                why: "\(PlainText.quoted(text)) is not where a Docker engine listens",
-                remedy: "write unix:///var/run/docker.sock or tcp://HOST:PORT")
+                why: "\(PlainText.quoted(text)) is not a valid Docker engine address",
+                remedy: "use unix:///var/run/docker.sock or tcp://HOST:PORT")
         }
         if !origin.isSecure, let file = files.first {
             throw UserError(
-                what: "\(file.place) \(file.path)", why: "nothing is encrypted at \(origin)",
-                remedy: "name an engine by tcp://HOST:PORT, or leave it out")
+                what: "\(file.place) \(file.path)", why: "the connection to \(origin) does not use TLS",
+                remedy: "use a tcp://HOST:PORT address, or remove this setting")
         }
         self.origin = origin
         tls =
@@ -108,7 +114,7 @@ struct DockerChoice: Sendable {
         } catch {
             throw UserError(
                 what: values.place(DockerSettings.tags.spec.name), why: "the template \(error.why)",
-                remedy: "write tags separated by commas, with parts like {{.Config.Hostname}}")
+                remedy: "use comma-separated tags with placeholders such as {{.Config.Hostname}}")
         }
         hostAddress = try Self.address(DockerSettings.hostAddress, values)
 
@@ -118,8 +124,8 @@ struct DockerChoice: Sendable {
         guard renewal < lease else {
             throw UserError(
                 what: values.place(DockerSettings.renewal.spec.name),
-                why: "registrations would end before they are renewed",
-                remedy: "write less than the \(lease / 1000) s of --\(DockerSettings.lease.spec.name)")
+                why: "leases would expire before they are renewed",
+                remedy: "use a value below --\(DockerSettings.lease.spec.name) (\(lease / 1000) seconds)")
         }
         cleansUp = values.value(DockerSettings.cleanup) ?? false
         keepsFailed = values.value(DockerSettings.deregister) == "on-success"
@@ -132,7 +138,7 @@ struct DockerChoice: Sendable {
         guard NetworkText.parse(text) != nil, !text.contains("/") else {
             throw UserError(
                 what: values.place(setting.spec.name), why: "\(PlainText.quoted(text)) is not an IP address",
-                remedy: "write one like 10.0.0.1")
+                remedy: "use an address such as 10.0.0.1")
         }
         return text
     }
@@ -142,7 +148,7 @@ struct DockerChoice: Sendable {
         guard let seconds = values.value(setting) else { return nil }
         guard seconds > 0 else {
             throw UserError(
-                what: values.place(setting.spec.name), why: "0 is no time to wait", remedy: "write 1 or more")
+                what: values.place(setting.spec.name), why: "must not be 0", remedy: "use 1 second or more")
         }
         return Int64(seconds) * 1000
     }
@@ -150,6 +156,6 @@ struct DockerChoice: Sendable {
     /// Settings that say nothing to this server.
     static func warnings(_ values: SettingValues) -> [String] {
         guard CatalogSettings.text(DockerSettings.engine, values) == nil else { return [] }
-        return CatalogSettings.warnings(DockerSettings.others, values, "--catalog-docker names no engine")
+        return CatalogSettings.warnings(DockerSettings.others, values, "--catalog-docker is not set")
     }
 }

@@ -1,11 +1,11 @@
 /// The settings of `--catalog-eureka`.
 enum EurekaCatalogSettings {
     static let flags = RegistryAddresses.Flags(
-        "catalog-eureka", whose: "its", variables: [DropInVariable("A8_EUREKA_URL")],
-        help: "Eureka whose instances are registered here; several: servers of the same.")
+        "catalog-eureka", product: "Eureka", variables: [DropInVariable("A8_EUREKA_URL")],
+        help: "Mirror the instances of this Eureka server. Further URLs are used for failover.")
     static let interval = Setting(
         "catalog-eureka-interval", "DURATION", .duration, default: "30s",
-        help: "How often it is asked what has changed.")
+        help: "Interval between polls of Eureka.")
 
     static let all: [SettingSpec] = [flags.urls.spec] + others
     /// Those that say nothing without a server.
@@ -28,7 +28,7 @@ struct EurekaCatalogChoice: Sendable {
         guard interval >= .milliseconds(100) else {
             throw UserError(
                 what: values.place(EurekaCatalogSettings.interval.spec.name),
-                why: "the servers would be asked without pause", remedy: "write 100ms or more")
+                why: "the interval is too short", remedy: "use 100ms or more")
         }
     }
 }

@@ -6,23 +6,24 @@ import RegistryStore
 enum KubernetesSettings {
     static let server = Setting(
         "catalog-kubernetes", "URL|in-cluster|FILE", .text, variables: [DropInVariable("A8_K8S_URL")],
-        help: "API server of Kubernetes, in-cluster for the one of this pod, or a kubeconfig.")
+        help: "Register Kubernetes services, from an API server URL, in-cluster, or a kubeconfig.")
     static let token = Setting(
-        "catalog-kubernetes-token-file", "FILE", .path, note: "in a pod that of its service account",
-        variables: [.secret("A8_K8S_TOKEN")], help: "Bearer token for it; read again for each request.")
+        "catalog-kubernetes-token-file", "FILE", .path, note: "the service account token in a pod",
+        variables: [.secret("A8_K8S_TOKEN")],
+        help: "File with a bearer token for the API server; re-read for each request.")
     static let authority = Setting(
-        "catalog-kubernetes-ca", "FILE", .path, note: "the system's; in a pod that of its service account",
-        help: "Authority of its certificate (PEM).")
+        "catalog-kubernetes-ca", "FILE", .path, note: "system CAs, or the service account CA in a pod",
+        help: "CA bundle for verifying the API server (PEM).")
     static let namespaces = Setting(
-        "catalog-kubernetes-namespace", "NAME", .text, note: "all", list: true, help: "Its namespaces to follow.")
+        "catalog-kubernetes-namespace", "NAME", .text, note: "all", list: true, help: "Kubernetes namespaces to watch.")
     static let tags = Setting(
         "catalog-kubernetes-tags", "merged|version|labels", .choice("merged", "version", "labels"),
-        note: "merged", help: "What becomes a tag: version by label or name, by name alone, or every label.")
+        note: "merged", help: "Tags: the version from pod labels or the pod name, from the name only, or all labels.")
     static let annotations = Setting(
-        "catalog-kubernetes-annotations", "PREFIX", .text, note: "those without a domain", list: true,
-        help: "Further annotations of pods that become metadata.")
+        "catalog-kubernetes-annotations", "PREFIX", .text, note: "only annotations without a domain prefix", list: true,
+        help: "Prefixes of additional pod annotations to copy into metadata.")
     static let dnsTTL = CatalogSettings.dnsTTL(
-        "catalog-kubernetes-dns-ttl", help: "How long DNS responses with pods may be cached.")
+        "catalog-kubernetes-dns-ttl", help: "TTL of DNS records for pods.")
 
     static let all = [server.spec] + others
     /// Those that say nothing without a server.
@@ -54,12 +55,13 @@ struct KubernetesChoice: Sendable {
         let place = values.place(KubernetesSettings.namespaces.spec.name)
         for name in namespaces where !KeyLayout.isLabel(name.utf8) || name.contains("_") {
             throw UserError(
-                what: place, why: "\(PlainText.quoted(name)) is no namespace of Kubernetes",
-                remedy: "write a name like default")
+                what: place, why: "\(PlainText.quoted(name)) is not a valid Kubernetes namespace",
+                remedy: "use a name such as default")
         }
         guard namespaces.count <= Self.namespacesMax else {
             throw UserError(
-                what: place, why: "there are more than \(Self.namespacesMax)", remedy: "leave it out to follow all")
+                what: place, why: "lists more than \(Self.namespacesMax) namespaces",
+                remedy: "omit it to watch all namespaces")
         }
         let tags = values.value(KubernetesSettings.tags).flatMap(KubernetesRules.Tags.init)
         rules = KubernetesRules(
@@ -77,7 +79,7 @@ struct KubernetesChoice: Sendable {
     static func warnings(_ values: SettingValues, _ choice: KubernetesChoice?) -> [String] {
         guard let choice else {
             return CatalogSettings.warnings(
-                KubernetesSettings.others, values, "--catalog-kubernetes names no server")
+                KubernetesSettings.others, values, "--catalog-kubernetes is not set")
         }
         return choice.access.warnings
     }

@@ -22,15 +22,15 @@ struct RegistryAddresses: Sendable {
 
         /// - Parameters:
         ///   - name: `catalog-eureka`, before the names of the others.
-        ///   - whose: what the help calls its servers.
-        init(_ name: String, whose: String, variables: [DropInVariable] = [], help: String) {
+        ///   - product: the name of the registry in the help.
+        init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
             urls = Setting(name, "URL", .url, list: true, secret: true, variables: variables, help: help)
             authority = Setting(
-                name + "-ca", "FILE", .path, note: "the system's",
-                help: "Authorities that \(whose) servers are trusted by over TLS (PEM).")
+                name + "-ca", "FILE", .path, note: "system CAs",
+                help: "CA bundle for verifying the \(product) servers (PEM).")
             certificate = Setting(
-                name + "-cert", "FILE", .path, help: "Certificate that \(whose) servers ask for (PEM).")
-            key = Setting(name + "-key", "FILE", .path, help: "Its key (PEM).")
+                name + "-cert", "FILE", .path, help: "Client certificate for the \(product) servers (PEM).")
+            key = Setting(name + "-key", "FILE", .path, help: "Private key of the \(product) client certificate (PEM).")
         }
 
         /// Those that say nothing without a server.
@@ -45,7 +45,7 @@ struct RegistryAddresses: Sendable {
     /// Settings that say nothing to this server.
     static func warnings(_ flags: Flags, _ others: [SettingSpec], _ values: SettingValues) -> [String] {
         guard texts(flags, values).isEmpty else { return [] }
-        return CatalogSettings.warnings(others, values, "--\(flags.urls.spec.name) names no server")
+        return CatalogSettings.warnings(others, values, "--\(flags.urls.spec.name) is not set")
     }
 
     let servers: [Server]
@@ -61,8 +61,8 @@ struct RegistryAddresses: Sendable {
             // It may hold a password and is not repeated.
             guard let server = Server(text) else {
                 throw UserError(
-                    what: values.place(flags.urls.spec.name), why: "one of its values is no URL of a server",
-                    remedy: "write one like \(example)")
+                    what: values.place(flags.urls.spec.name), why: "contains an invalid server URL",
+                    remedy: "use a URL such as \(example)")
             }
             servers.append(server)
         }
@@ -72,8 +72,8 @@ struct RegistryAddresses: Sendable {
         guard servers.contains(where: \.origin.isSecure) else {
             if let file = files.first {
                 throw UserError(
-                    what: "\(file.place) \(file.path)", why: "nothing is encrypted at \(servers[0].origin)",
-                    remedy: "write https:// before the servers, or leave it out")
+                    what: "\(file.place) \(file.path)", why: "the connection to \(servers[0].origin) does not use TLS",
+                    remedy: "use https:// URLs, or remove this setting")
             }
             tls = nil
             return

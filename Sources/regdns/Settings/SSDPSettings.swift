@@ -4,14 +4,15 @@ import Catalogs
 enum SSDPSettings {
     static let interfaces = Setting(
         "catalog-ssdp", "IFACE|all", .text, list: true,
-        help: "Interface on which devices are heard by SSDP; repeatable.")
+        help: "Discover devices with SSDP on this network interface. Repeatable.")
     static let urns = Setting(
         "catalog-ssdp-urns", "FILE|rackhd", .path,
-        help: "What is taken from them, as in RackHD's registry.json; rackhd: its own list.")
+        help: "File of URNs to register, in RackHD's registry.json format, or rackhd for the built-in list.")
     /// Stands for the list that RackHD's program has without a file.
     static let ofRackHD = "rackhd"
     static let search = Setting(
-        "catalog-ssdp-search", "DURATION", .duration, default: "10m", help: "How often they are searched; 0s: never.")
+        "catalog-ssdp-search", "DURATION", .duration, default: "10m",
+        help: "Interval between SSDP searches; 0s disables searching.")
 
     static let all = [interfaces.spec, urns.spec, search.spec]
 }
@@ -38,20 +39,21 @@ struct SSDPChoice: Sendable {
             guard ValueForm.interface.read(name) != nil else {
                 throw UserError(
                     what: values.place(SSDPSettings.interfaces.spec.name),
-                    why: "\(PlainText.quoted(name)) is no name of an interface", remedy: "write one like eth0")
+                    why: "\(PlainText.quoted(name)) is not a valid interface name", remedy: "use a name such as eth0")
             }
             if !names.contains(name) { names.append(name) }
         }
         guard !names.isEmpty else { return nil }
         guard names.count <= Self.interfacesMax else {
             throw UserError(
-                what: values.place(SSDPSettings.interfaces.spec.name), why: "names \(names.count) interfaces",
-                remedy: "write \(Self.interfacesMax) at most")
+                what: values.place(SSDPSettings.interfaces.spec.name), why: "lists \(names.count) interfaces",
+                remedy: "use at most \(Self.interfacesMax)")
         }
         guard !names.contains("all") || names.count == 1 else {
             throw UserError(
-                what: values.place(SSDPSettings.interfaces.spec.name), why: "'all' stands beside other names",
-                remedy: "write all alone, or leave it out")
+                what: values.place(SSDPSettings.interfaces.spec.name),
+                why: "'all' cannot be combined with interface names",
+                remedy: "use either 'all' or a list of interfaces")
         }
         interfaces = names == ["all"] ? nil : names
         urns = CatalogSettings.text(SSDPSettings.urns, values)
@@ -66,6 +68,6 @@ struct SSDPChoice: Sendable {
         return [SSDPSettings.urns.spec, SSDPSettings.search.spec].filter { spec in
             guard let entry = values.entry(spec.name) else { return false }
             return entry.origin != .byDefault && ![spec.defaultText, "off", "false"].contains(entry.text)
-        }.map { "\(values.place($0.name)) has no effect: --catalog-ssdp names no interface" }
+        }.map { "\(values.place($0.name)) has no effect: --catalog-ssdp is not set" }
     }
 }

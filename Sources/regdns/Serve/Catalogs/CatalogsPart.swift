@@ -51,19 +51,19 @@ struct CatalogsPart: Service, ServerPart {
 
     var notReady: String? {
         let names = accounts.filter { !$0.account.isSettled }.map(\.account.source)
-        return names.isEmpty ? nil : "not read yet: the catalog \(names.joined(separator: ", "))"
+        return names.isEmpty ? nil : "waiting for the first listing from \(names.joined(separator: ", "))"
     }
 
     var facts: [Fact] {
         accounts.map { _, account in
-            (name: "catalog_\(account.source)", value: "\(account.state), \(account.entries) registrations")
+            (name: "catalog_\(account.source)", value: "\(account.state), \(account.entries) instances")
         }
     }
 
     var degradations: [OperationsDoor.Degradation] {
         accounts.flatMap { source, account in
             let what = "catalog \(account.source)"
-            let problem = account.problem.isEmpty ? [] : ["\(account.problem); what it brought stays as it is"]
+            let problem = account.problem.isEmpty ? [] : ["\(account.problem); keeping the last known instances"]
             let unread = account.awaitsInitialLoad ? ["no node has read it yet, so missing names get SERVFAIL"] : []
             return (problem + unread + Self.shown(source.warnings() + account.complaints)).map {
                 OperationsDoor.Degradation(what: what, why: $0)
@@ -100,15 +100,19 @@ struct CatalogsPart: Service, ServerPart {
             return MetricFamily("regdns_catalog_\(name)", kind, help: help, samples: samples)
         }
         let gauges = [
-            family("connected", .gauge, "Whether a source is followed now.") { $0.state == "connected" ? 1 : 0 },
-            family("writer", .gauge, "Whether this node writes what a source has.") { $0.isWriter ? 1 : 0 },
-            family("last_list_timestamp_seconds", .gauge, "When a source was listed last.") {
+            family("connected", .gauge, "1 if the source is connected, otherwise 0.") {
+                $0.state == "connected" ? 1 : 0
+            },
+            family("writer", .gauge, "1 if this node writes the source's instances, otherwise 0.") {
+                $0.isWriter ? 1 : 0
+            },
+            family("last_list_timestamp_seconds", .gauge, "Unix time of the last full listing.") {
                 $0.listedAt.map { Int($0 / 1000) }
             },
-            family("things", .gauge, "What a source lists: files, containers.") { $0.things },
-            family("registrations", .gauge, "Registrations that follow from it.") { $0.registrations },
-            family("entries", .gauge, "Entries of the registry that this node sees there.") { $0.entries },
-            family("complaints", .gauge, "What is left out, refused, or registered by others.") {
+            family("things", .gauge, "Objects in the source, such as files or containers.") { $0.things },
+            family("registrations", .gauge, "Instances derived from the source's objects.") { $0.registrations },
+            family("entries", .gauge, "Registry entries that this node holds for the source.") { $0.entries },
+            family("complaints", .gauge, "Warnings about skipped, rejected or overridden instances.") {
                 $0.complaints.count
             },
         ]

@@ -115,7 +115,7 @@ struct ClusterQuestions: Sendable {
             // Later pages are of the first one's version.
             if version.isEmpty { version = pageVersion }
             guard list.objects.count <= Self.objectsMax, following.isEmpty || following != next else {
-                throw CatalogFault("\(server.origin) has no end of \(resource.plural)")
+                throw CatalogFault("\(server.origin) returned too many \(resource.plural) or repeated a page")
             }
             next = following
         } while !next.isEmpty
@@ -193,7 +193,7 @@ struct ClusterQuestions: Sendable {
         } catch let failure as HTTPFailure {
             throw CatalogFault("\(failure.server) \(failure.why)")
         } catch let error as JSONError {
-            throw CatalogFault("\(server.origin) does not answer as Kubernetes does, \(error)")
+            throw CatalogFault("\(server.origin) sent an invalid Kubernetes API response (\(error))")
         }
     }
 
@@ -205,14 +205,15 @@ struct ClusterQuestions: Sendable {
 
     /// What is to be said of a refusal.
     func fault(_ refusal: Refusal, _ resource: ClusterResource?) -> CatalogFault {
-        let what = resource.map { "\($0.plural)\($0.namespace.map { " of \($0)" } ?? "")" } ?? "what it has"
+        let what =
+            resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"
         let words = refusal.message.isEmpty ? "" : ": " + PlainText.oneLine(String(refusal.message.prefix(300)))
-        let start = "\(server.origin) does not tell of \(what) (status \(refusal.status))\(words)"
+        let start = "\(server.origin) failed to list \(what) (status \(refusal.status))\(words)"
         switch refusal.status {
-        case 401: return CatalogFault("\(start); it does not know the token, write a new one into its file")
+        case 401: return CatalogFault("\(start); the credentials were rejected, so check that they are valid")
         case 403:
-            let hint = resource?.namespace == nil ? ", or name the namespaces that may be read" : ""
-            return CatalogFault("\(start); bind a role that may list and watch them\(hint)")
+            let hint = resource?.namespace == nil ? ", or set --catalog-kubernetes-namespace" : ""
+            return CatalogFault("\(start); bind a role that allows list and watch\(hint)")
         default: return CatalogFault(start, pause: refusal.pause)
         }
     }

@@ -84,7 +84,7 @@ final class ConsulSession {
                 }
             }
         } catch {
-            throw error as? CatalogFault ?? server.fault("cannot be followed: \(error)")
+            throw error as? CatalogFault ?? server.fault("cannot be watched: \(error)")
         }
     }
 
@@ -138,7 +138,7 @@ final class ConsulSession {
             let path = "/v1/catalog/services"
             let (json, next) = try await ConsulSession.ask(server, path, turn, hold: ConsulSession.hold)
             guard case .object(let members) = json else {
-                throw server.fault("answers with something else than Consul's services")
+                throw server.fault("sent an invalid Consul service list")
             }
             return .names(Set(members.map(\.0)), next)
         }
@@ -164,7 +164,7 @@ final class ConsulSession {
             let path = "/v1/health/service/\(PercentEncoding.part(name))"
             let (json, next) = try await ConsulSession.ask(server, path, turn, hold: hold)
             guard let list = json.arrayValue else {
-                throw server.fault("answers with something else than Consul's instances")
+                throw server.fault("sent an invalid Consul instance list")
             }
             return .service(name, list.compactMap { ConsulInstance($0, service: name) }, next)
         }
@@ -177,10 +177,10 @@ final class ConsulSession {
         let query = turn.index > 0 ? "?index=\(turn.index)&wait=\(hold)s" : ""
         // Consul adds a sixteenth at most, so that not all come at one moment.
         let reply = try await server.get(path + query, wait: turn.index > 0 ? .seconds(hold + hold / 16) : .zero)
-        guard reply.status == 200 else { throw server.refusal(reply, "its services") }
+        guard reply.status == 200 else { throw server.refusal(reply, "services") }
         guard let index = reply.headers.first(name: "X-Consul-Index").flatMap({ UInt64($0) }), index > 0,
             let json = try? JSONValue.parse(reply.body)
-        else { throw server.fault("does not answer as Consul does") }
+        else { throw server.fault("sent a response that is not from the Consul API") }
         return (json, Turn(after: turn.index, index))
     }
 }

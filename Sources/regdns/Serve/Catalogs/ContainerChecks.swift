@@ -100,14 +100,15 @@ final class ContainerChecks: Sendable {
         do throws(APIError) {
             let check = try FoundCheck(wish.json, at: service.address)
             guard check.ttl == nil || hearsBeats else {
-                throw APIError(.badRequest, "Invalid check", detail: "nobody takes heartbeats here")
+                throw APIError(
+                    .badRequest, "Invalid check", detail: "this program cannot receive heartbeats for TTL checks")
             }
             let next = check.ttl ?? min(Self.spread, check.question?.interval ?? .zero) * Double.random(in: 0..<1)
             let isWell = check.startsWell || wasThere && wasWell(service.key.id)
             return One(wish: wish, check: check, complaint: nil, isWell: isWell, illSince: now, next: now + next)
         } catch {
             return One(
-                wish: wish, check: nil, complaint: "\(service.key.id): its check is not run: \(error.detail)",
+                wish: wish, check: nil, complaint: "\(service.key.id): skipped the health check: \(error.detail)",
                 isWell: true, illSince: now, next: now)
         }
     }

@@ -83,7 +83,7 @@ final class DockerCatalog: CatalogSource {
                 try await group.next()
             }
         } catch {
-            throw error as? CatalogFault ?? CatalogFault("\(choice.origin) cannot be asked: \(error)")
+            throw error as? CatalogFault ?? CatalogFault("request to \(choice.origin) failed: \(error)")
         }
     }
 

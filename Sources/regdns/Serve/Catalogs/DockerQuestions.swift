@@ -47,7 +47,7 @@ struct DockerQuestions: Sendable {
 
     private func list(_ query: String) async throws(CatalogFault) -> [(id: String, status: String)] {
         let (status, json) = try await get("/containers/json" + query)
-        guard status == 200, let list = json?.arrayValue else { throw refusal(status, json, "its containers") }
+        guard status == 200, let list = json?.arrayValue else { throw refusal(status, json, "list containers") }
         return list.compactMap { one in
             one.member("Id")?.stringValue.map { ($0, one.member("Status")?.stringValue ?? "") }
         }
@@ -58,9 +58,9 @@ struct DockerQuestions: Sendable {
         switch status {
         case 200:
             let container = json.flatMap { Container($0, tags: tags) }
-            return container.map(Answer.found) ?? .unreadable("its description has no name")
+            return container.map(Answer.found) ?? .unreadable("the inspect response is incomplete")
         case 404: return .absent
-        default: return .unreadable(refusal(status, json, "it").reason)
+        default: return .unreadable(refusal(status, json, "inspect the container").reason)
         }
     }
 
@@ -81,8 +81,8 @@ struct DockerQuestions: Sendable {
 
     private func refusal(_ status: Int, _ json: JSONValue?, _ what: String) -> CatalogFault {
         let words = json?.member("message")?.stringValue.map { ": " + PlainText.quoted($0) } ?? ""
-        let how = status == 200 ? "as a Docker engine does" : "(status \(status))\(words)"
-        return CatalogFault("\(origin) does not tell of \(what) \(how)")
+        let how = status == 200 ? "(not a Docker API response)" : "(status \(status))\(words)"
+        return CatalogFault("\(origin) failed to \(what) \(how)")
     }
 
     // MARK: Events
@@ -103,7 +103,7 @@ struct DockerQuestions: Sendable {
         do {
             try await agent.stream(request) { head, body in
                 guard head.status == .ok else {
-                    throw CatalogFault("\(origin) does not tell of its events (status \(head.status.code))")
+                    throw CatalogFault("\(origin) failed to stream events (status \(head.status.code))")
                 }
                 try await begin()
                 try await body.forEachLine(max: Self.eventMax) { line in
@@ -113,7 +113,7 @@ struct DockerQuestions: Sendable {
         } catch let failure as HTTPFailure {
             throw fault(failure)
         }
-        throw CatalogFault("\(origin) has ended the stream of its events")
+        throw CatalogFault("\(origin) closed the event stream")
     }
 
     /// Which container an event concerns; nil for one that concerns none.

@@ -49,7 +49,7 @@ final class EurekaCatalog: SharedCatalogSource {
         _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void, isFirst: Bool
     ) async throws(CatalogFault) -> Bool {
         let reply = try await server.get("/apps", ["Accept": ApplicationList.accept])
-        guard reply.status == 200 else { throw server.refusal(reply, "its applications") }
+        guard reply.status == 200 else { throw server.refusal(reply, "applications") }
         let all = try Self.parse(reply, server)
         let list = Dictionary(all.instances.map { ($0.name, $0) }) { _, last in last }
         let now = clock.monotonicMilliseconds()

@@ -76,7 +76,7 @@ final class KubernetesCatalog: SharedCatalogSource {
             // Who stops us in the middle wants all to be looked at anew.
             if Task.isCancelled { state.withLock { $0.wantsList = true } }
             if let refusal = error as? ClusterQuestions.Refusal { throw questions.fault(refusal, nil) }
-            throw error as? CatalogFault ?? CatalogFault("\(choice.access.description) cannot be asked: \(error)")
+            throw error as? CatalogFault ?? CatalogFault("request to \(choice.access.description) failed: \(error)")
         }
     }
 
@@ -140,10 +140,10 @@ final class KubernetesCatalog: SharedCatalogSource {
             switch end {
             case .forgotten where isFresh && isShort:
                 throw CatalogFault(
-                    "\(choice.access.description) has forgotten at once which \(resource.plural) it told")
+                    "\(choice.access.description) expired a new list of \(resource.plural) immediately")
             case .forgotten: state.withLock { $0.versions[resource] = nil }
             case .over where isShort && !Task.isCancelled:
-                throw CatalogFault("\(choice.access.description) ends the watch of \(resource.plural) at once")
+                throw CatalogFault("\(choice.access.description) closed the watch of \(resource.plural) immediately")
             case .over: continue
             }
         }
@@ -178,7 +178,7 @@ final class KubernetesCatalog: SharedCatalogSource {
                     if refusal.status == 404 { state.withLock { $0.wantsList = true } }
                     throw fault
                 }
-                state.withLock { $0.refused[resource] = "\(fault.reason); registrations go without" }
+                state.withLock { $0.refused[resource] = "\(fault.reason); continuing without \(resource.plural)" }
                 arrive(resource, tell)
                 return false
             }

@@ -35,8 +35,8 @@ final class RegistryServers: Sendable {
 
         /// - Parameter what: what it does not tell; goes on after its name.
         func refusal(_ reply: HTTPReply, _ what: String) -> CatalogFault {
-            let remedy = [401, 403].contains(reply.status) ? "; give credentials that may read it" : ""
-            return fault("does not tell of \(what) (status \(reply.status))\(remedy)")
+            let remedy = [401, 403].contains(reply.status) ? "; use credentials with read access" : ""
+            return fault("failed to list \(what) (status \(reply.status))\(remedy)")
         }
 
         /// - Parameter reason: goes on after its name.
@@ -78,7 +78,7 @@ final class RegistryServers: Sendable {
                 // Who is told to stop has nothing to say of the server.
                 guard !Task.isCancelled else { throw error }
                 failures.store((number + 1) % servers.count, ordering: .relaxed)
-                if left > 0 { logger.warning("\(error.reason); the next server is asked") }
+                if left > 0 { logger.warning("\(error.reason); trying the next server") }
                 reasons.append(error.reason)
             }
         }
@@ -96,7 +96,7 @@ final class RegistryServers: Sendable {
         do {
             try await Task.sleep(for: time)
         } catch {
-            throw CatalogFault("is not followed any more")
+            throw CatalogFault("the source was stopped")
         }
     }
 }

@@ -111,10 +111,10 @@ final class SSDPCatalog: CatalogSource {
         var remarks: [String] = []
         if devices.names.tags.isEmpty {
             remarks.append(
-                "no URN is listed, so nothing is registered: --catalog-ssdp-urns names a file with some, "
-                    + "PUT \(SSDPDoor.path) sets them")
+                "the URN list is empty, so no devices are registered; set it with --catalog-ssdp-urns "
+                    + "or PUT \(SSDPDoor.path)")
         }
-        if devices.isFull { remarks.append("there are more devices than \(devices.countMax); the rest is left out") }
+        if devices.isFull { remarks.append("skipping devices over the limit of \(devices.countMax)") }
         return remarks
     }
 
@@ -152,7 +152,7 @@ final class SSDPCatalog: CatalogSource {
         return [
             MetricFamily(
                 "regdns_ssdp_events_total", .counter,
-                help: "Datagrams of devices that registered nothing, by reason, and services that fell silent.",
+                help: "Ignored SSDP datagrams by reason, and device announcements that expired.",
                 samples: kinds.map { MetricSample($0.1, labels: [("kind", $0.0)]) })
         ]
     }

@@ -13,7 +13,8 @@ struct SSDPDoor: Sendable {
 
     /// How often a change is made anew when somebody else was quicker.
     private static let triesMax = 8
-    private static let refusal = APIError(.badRequest, "Failed to change the URNs", detail: "body: it is no list")
+    private static let refusal = APIError(
+        .badRequest, "Failed to change the URNs", detail: "the body is not a valid URN list")
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
         func add(
@@ -33,7 +34,7 @@ struct SSDPDoor: Sendable {
                 do throws(SSDPNames.Fault) {
                     for (urn, tag) in added.tags.sorted(by: { $0.key < $1.key }) { try known.add(urn, tag: tag) }
                 } catch {
-                    throw Self.refusal.with(detail: "the list then \(error.reason)")
+                    throw Self.refusal.with(detail: "the resulting list \(error.reason)")
                 }
             }
         }
@@ -55,7 +56,7 @@ struct SSDPDoor: Sendable {
         do throws(SSDPNames.Fault) {
             return try SSDPNames(parsing: body)
         } catch {
-            throw refusal.with(detail: "body: it \(error.reason)")
+            throw refusal.with(detail: "the body \(error.reason)")
         }
     }
 
@@ -84,7 +85,7 @@ struct SSDPDoor: Sendable {
                 throw APIError(error, failing: Self.refusal.message)
             }
         }
-        throw APIError(.conflict, Self.refusal.message, detail: "others change it all the time; try again")
+        throw APIError(.conflict, Self.refusal.message, detail: "the list was changed concurrently; try again")
     }
 
     private func apply(_ intents: [Intent]) async throws(APIError) {

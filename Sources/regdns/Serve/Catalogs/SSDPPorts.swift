@@ -47,7 +47,7 @@ final class SSDPPorts: Sendable {
         state.withLock { state in
             guard state.open.isEmpty else { return nil }
             let reasons = state.missing + state.failures.sorted { $0.key < $1.key }.map(\.value.reason)
-            return reasons.isEmpty ? "no interface can be used" : reasons.joined(separator: "; ")
+            return reasons.isEmpty ? "no usable network interface" : reasons.joined(separator: "; ")
         }
     }
 
@@ -59,7 +59,7 @@ final class SSDPPorts: Sendable {
         for (order, name) in names(devices).enumerated() {
             let places = SSDPPort.Place.all(of: name, among: devices)
             if places.ipv4 == nil, places.ipv6 == nil, !wantsAll {
-                missing.append("the interface \(name) is not there, or has no address; it is used as soon as it has")
+                missing.append("interface \(name) does not exist or has no address; waiting for it")
             }
             for (number, place) in [(order * 2, places.ipv4), (order * 2 + 1, places.ipv6)] {
                 isNew = await open(place, as: number, hear) || isNew
@@ -85,7 +85,7 @@ final class SSDPPorts: Sendable {
             return true
         } catch {
             let address = place.address.ipAddress ?? ""
-            let reason = "SSDP cannot be heard on \(place.name) at \(address): \(error); it is tried again"
+            let reason = "failed to listen for SSDP on \(place.name) at \(address): \(error); retrying"
             state.withLock { $0.failures[number] = (($0.failures[number]?.count ?? 0) + 1, reason) }
             return false
         }

@@ -22,7 +22,7 @@ extension SourceMaker {
             metrics: {
                 [
                     MetricFamily(
-                        "regdns_catalog_checks", .gauge, help: "Checks that this node runs for containers.",
+                        "regdns_catalog_checks", .gauge, help: "Container health checks run by this node.",
                         value: checks.count)
                 ]
             })
