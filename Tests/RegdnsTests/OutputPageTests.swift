@@ -5,7 +5,7 @@ import Testing
 
 @testable import regdns
 
-/// docs/reference/cli-json.md is what scripts rely on: every command is run, and what it prints is compared with its table there.
+/// Scripts rely on docs/reference/cli-json.md, so each command's output is compared with its table on that page.
 @Suite("The page about JSON output", .timeLimit(.minutes(3)))
 struct OutputPageTests {
     private struct Member {
@@ -33,8 +33,8 @@ struct OutputPageTests {
         case .null: "null"
         case .bool: "boolean"
         case .number: "number"
-        case .string: "text"
-        case .array: "list"
+        case .string: "string"
+        case .array: "array"
         case .object: "object"
         }
     }
@@ -47,7 +47,7 @@ struct OutputPageTests {
                 return
             }
             if member.types.contains("any") { return }
-            if member.types == ["texts"] {
+            if member.types == ["strings"] {
                 #expect(value.arrayValue?.allSatisfy { $0.stringValue != nil } == true, "\(command): \(path)")
                 return
             }
@@ -93,7 +93,9 @@ struct OutputPageTests {
             ("get", ["list", "--instances"], 0), ("list", ["list"], 0), ("lookup", ["lookup", "web.skydns.local"], 0),
             ("lookup", ["lookup", "no.skydns.local"], 1), ("status", ["status"], 0), ("members", ["members"], 0),
             ("ready", ["ready"], 0), ("define", ["define", "web", #"{"docker_hash":"h"}"#], 0), ("top", ["top"], 0),
-            ("import", ["import", broken], 1), ("delete", ["delete", "web/one"], 0),
+            ("backup", ["backup", folder.path + "/backup"], 0),
+            ("restore", ["restore", folder.path + "/backup", "--dry-run"], 0), ("import", ["import", broken], 1),
+            ("delete", ["delete", "web/one"], 0),
             ("delete", ["delete", "nobody"], 1), ("undefine", ["undefine", "web"], 0),
             ("keys rotate", ["keys", "rotate", "--old", old, "--new", new], 0),
         ] as [(String, [String], Int32)] {
