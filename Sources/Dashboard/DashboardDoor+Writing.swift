@@ -7,8 +7,8 @@ extension DashboardDoor {
     private func checkWriting(_ visit: Visit) throws(APIError) {
         guard !visit.mayWrite else { return }
         throw APIError(
-            .forbidden, "Registrations are changed by their tenants",
-            detail: "the operators' token is for no namespace; sign in with one that is")
+            .forbidden, "Read-only access",
+            detail: "The operator token cannot change instances. Sign in with a namespace token.")
     }
 
     func instance(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
@@ -54,7 +54,7 @@ extension DashboardDoor {
     private func changed(_ id: String, _ visit: Visit) async throws(APIError) -> ShownInstance {
         try checkWriting(visit)
         guard let instance = try await ShownInstance(id, in: visit.namespace, registry, api) else {
-            throw APIError(.gone, "No instance has this id", detail: "its lease is over, or it was deregistered")
+            throw APIError(.gone, "Instance not found", detail: "It may have expired or been deregistered.")
         }
         return instance
     }
@@ -62,8 +62,8 @@ extension DashboardDoor {
     private func checked(_ page: ChangePage) throws(APIError) -> ChangePage {
         guard !page.isPossible else { return page }
         throw APIError(
-            .conflict, "This cannot be changed here",
-            detail: page.instance.keeper ?? "expected one of \(page.instance.statuses.joined(separator: ", "))")
+            .conflict, "Cannot change this instance",
+            detail: page.instance.keeper ?? "Valid statuses: \(page.instance.statuses.joined(separator: ", ")).")
     }
 
     func question(_ visit: Visit) async throws(APIError) -> HTTPAnswer {

@@ -16,16 +16,19 @@ package struct DashboardDoor: Sendable {
     private let serviceNames: @Sendable (String, Namespace) -> [String]
     private let times: RevisionTimes
     private let traffic: @Sendable () -> [TrafficSample]
+    let externalKeys: @Sendable () async throws(APIError) -> Registry?
 
     /// - Parameters:
     ///   - api: what the API answers.
     ///   - serviceNames: at which names the DNS answers with all instances of a service.
     ///   - times: when things have changed.
     ///   - traffic: what the DNS had to do of late, the newest last.
+    ///   - externalKeys: with the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
     package init(
         registry: Registry, api: InnerCalls, manners: DashboardManners,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
-        times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] }
+        times: RevisionTimes = RevisionTimes(), traffic: @escaping @Sendable () -> [TrafficSample] = { [] },
+        externalKeys: @escaping @Sendable () async throws(APIError) -> Registry? = { nil }
     ) {
         self.registry = registry
         self.api = api
@@ -33,6 +36,7 @@ package struct DashboardDoor: Sendable {
         self.serviceNames = serviceNames
         self.times = times
         self.traffic = traffic
+        self.externalKeys = externalKeys
     }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {
@@ -52,7 +56,7 @@ package struct DashboardDoor: Sendable {
         open(.get, "/ui", "Dashboard") { _ in .see(Link.Place.services.rawValue) }
         open(.get, "/ui/assets/{name}", "DashboardAsset") { invocation throws(APIError) in
             guard let asset = Asset.named(invocation.parameters[0]) else {
-                throw APIError(.notFound, "There is no such file", detail: "it belongs to another version of regdns")
+                throw APIError(.notFound, "File not found", detail: "It may belong to another version of regdns.")
             }
             return asset.answer(to: invocation.call)
         }
@@ -79,6 +83,8 @@ package struct DashboardDoor: Sendable {
         add(.get, .services) { visit throws(APIError) in try await services(visit) }
         add(.get, .service) { visit throws(APIError) in try await service(visit) }
         add(.get, .instance) { visit throws(APIError) in try await instance(visit) }
+        add(.get, .keys) { visit in await keys(visit) }
+        add(.get, .key) { visit throws(APIError) in try await key(visit) }
         add(.get, .changes) { visit in await changes(visit) }
         add(.get, .resolve) { visit throws(APIError) in await resolve(visit) }
         add(.get, .cluster) { visit throws(APIError) in try await cluster(visit) }
@@ -108,12 +114,22 @@ package struct DashboardDoor: Sendable {
         return registry.namespaces().filter { $0.kind == .registrations }
     }
 
+    /// The namespaces that an operator's namespace field suggests. A tenant gets none.
+    func namespaceSuggestions(_ visit: Visit) -> [String] {
+        guard visit.sight == .all else { return [] }
+        let tenants = Set(
+            registry.namespaces().filter { $0.kind == .registrations || $0.kind == .consul }.map(\.tenant))
+        return Array(tenants.sortedIgnoringCase().prefix(FilterChoices.limit))
+    }
+
     private func services(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
         let filter = ListFilter(visit)
         let list = await ServiceList(registry, namespaces(visit), filter)
         let all = visit.sight == .all && visit.exact("ns").isEmpty
         let content = ServicesPage(
-            visit: visit, filter: filter, list: list,
+            visit: visit, filter: filter,
+            order: ListOrder(visit, default: .health, or: [.name, .instances, .source, .namespace]), list: list,
+            namespaces: namespaceSuggestions(visit),
             changes: ShownChange.latest(registry, times, all ? nil : visit.namespace, Self.newsRows),
             traffic: visit.seesServer ? traffic() : [],
             members: visit.seesServer ? try? await api.document("/api/v1/cluster/members").elements("members") : nil,
@@ -124,21 +140,18 @@ package struct DashboardDoor: Sendable {
     private func service(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
         let name = visit.exact("name")
         let filter = ListFilter(visit)
-        let entries = registry.instances(namespace: visit.namespace, service: name)
-        let wanted =
-            filter.isEmpty
-            ? entries : entries.filter { entry in entry.identity.map { filter.matches(entry, $0) } ?? false }
-        let part = ListPart(wanted.count, page: visit.page)
+        let order = ListOrder(visit, default: .id, or: [.endpoint, .status, .source])
+        let list = await InstanceList(registry, visit.namespace, service: name, filter)
+        let part = ListPart(list.matching.count, page: visit.page)
         var instances: [ShownInstance] = []
-        for entry in wanted[part.range] {
-            guard let id = entry.identity?.id else { continue }
+        for id in list.ids(part, order) {
             if let instance = try await ShownInstance(id, in: visit.namespace, registry, api) {
                 instances.append(instance)
             }
         }
         let content = ServicePage(
-            visit: visit, service: name, filter: filter, names: serviceNames(name, visit.namespace), entries: entries,
-            part: part, instances: instances, count: entries.count)
+            visit: visit, service: name, filter: filter, order: order, names: serviceNames(name, visit.namespace),
+            list: list, part: part, instances: instances)
         return await page(visit, name, .services, service: name).answer { content.write(into: &$0) }
     }
 
@@ -152,7 +165,7 @@ package struct DashboardDoor: Sendable {
     /// The feed of the API, for those whom the page's cookie lets in.
     private func events(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
         guard visit.sight != .all else {
-            throw APIError(.notFound, "There is no feed of all namespaces", detail: "the page asks by itself")
+            throw APIError(.notFound, "No event stream", detail: "Pages opened with the operator token use polling.")
         }
         let query = visit.call.query.map { "?" + $0 } ?? ""
         var headers: HTTPFields = [:]

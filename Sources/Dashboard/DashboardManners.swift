@@ -53,23 +53,23 @@ package struct DashboardManners: DoorManners {
     }
 
     package func error(for fault: RequestFault) -> APIError {
-        let failed = "This cannot be shown"
-        return switch fault {
+        switch fault {
         case .noCredentials: APIError(.unauthorized, "", detail: "")
         case .malformedCredentials, .refusedCredentials:
-            APIError(.unauthorized, "This token is not, or no longer, one of this server.", detail: "")
-        case .issuerAway: APIError(.serviceUnavailable, failed, detail: "whoever knows the tokens does not answer")
-        case .operatorsOnly: APIError(.forbidden, failed, detail: "it concerns all tenants, and is the operators'")
+            APIError(.unauthorized, "The token is invalid or has expired.", detail: "")
+        case .issuerAway:
+            APIError(.serviceUnavailable, "Cannot verify the token", detail: "Try again in a moment.")
+        case .operatorsOnly: APIError(.forbidden, "Access denied", detail: "This page requires the operator token.")
         case .quotaUsedUp(let seconds):
             APIError(
-                .tooManyRequests, failed, detail: "the namespace has made as many requests as it may in a second",
+                .tooManyRequests, "Too many requests", detail: "The namespace has exceeded its request rate limit.",
                 retryAfterSeconds: seconds)
         case .wrongMethod(let allowed): APIError(methods: allowed.map(\.text).joined(separator: ", "))
-        case .contentType: APIError(.unsupportedMediaType, failed, detail: "expected a form")
+        case .contentType: APIError(.unsupportedMediaType, "Unsupported content type", detail: "Expected form data.")
         case .notReady: APIError.notReady
         case .namespaceRejected(let error): error
-        case .noRoute: APIError(.notFound, failed, detail: "there is no such page")
-        default: APIError(.badRequest, failed, detail: "the request cannot be read")
+        case .noRoute: APIError(.notFound, "Page not found", detail: "Check the URL.")
+        default: APIError(.badRequest, "Bad request", detail: "The request could not be parsed.")
         }
     }
 }

@@ -41,7 +41,11 @@ struct Bench {
     struct Page {
         let status: HTTPStatus
         let headers: HTTPFields
-        let text: String
+        let bytes: [UInt8]
+
+        var text: String { String(decoding: bytes, as: UTF8.self) }
+        /// The keys of the table's rows, in order.
+        var rows: [String] { text.matches(of: /<tr data-key="([^"]*)"/).map { String($0.output.1) } }
     }
 
     /// Asks as a browser that has been here before, which sends what our forms have.
@@ -67,7 +71,7 @@ struct Bench {
             headers[.cookie] = "other=1; regdns_form=mark" + (token.map { "; regdns_token=\($0)" } ?? "")
         }
         let answer = await router.respond(to: HTTPCall(method: method, target: target, headers: headers, body: body))
-        return Page(status: answer.status, headers: answer.headers, text: String(decoding: answer.bytes, as: UTF8.self))
+        return Page(status: answer.status, headers: answer.headers, bytes: answer.bytes)
     }
 
     /// Registers by the API and gives the id.

@@ -18,9 +18,10 @@ struct FormsTests {
         #expect(registered.headers[.location] == "/ui/instance?id=i1&done=registered")
         let entry = try #require(bench.registry.entry(namespace: .default, id: "i1"))
         #expect(entry.lease == nil && entry.instance?.tags == ["a", "b"] && entry.registration?.weight == 5)
-        #expect(await bench.ask("/ui/instance?id=i1&done=registered").text.contains("It is registered."))
+        #expect(await bench.ask("/ui/instance?id=i1&done=registered").text.contains("Instance registered."))
 
-        #expect(await bench.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains("Set it OUT_OF_SERVICE?"))
+        #expect(
+            await bench.ask("/ui/change?id=i1&to=OUT_OF_SERVICE").text.contains("Set this instance to OUT_OF_SERVICE?"))
         let changed = await bench.send("/ui/change", ["form": "mark", "id": "i1", "to": "OUT_OF_SERVICE"])
         #expect(changed.headers[.location] == "/ui/instance?id=i1&done=changed")
         let after = try #require(bench.registry.entry(namespace: .default, id: "i1"))
@@ -94,7 +95,8 @@ struct AccessTests {
         #expect(stranger.status == .unauthorized && stranger.text.contains(#"name="token""#))
         let mine = await bench.ask("/ui/", token: "mine").text
         #expect(mine.contains("apple") && !mine.contains("pear") && !mine.contains("Cluster"))
-        #expect(await bench.ask("/ui/service?name=pear&ns=theirs", token: "mine").text.contains("No instance is"))
+        let foreign = await bench.ask("/ui/service?name=pear&ns=theirs", token: "mine").text
+        #expect(foreign.contains("no registered instances"))
         #expect(await bench.ask("/ui/cluster", token: "mine").status == .forbidden)
         let all = await bench.ask("/ui/", token: "operator").text
         #expect(all.contains("apple") && all.contains("pear") && all.contains("Cluster"))

@@ -26,7 +26,7 @@ struct PagesTests {
             #expect(page.text.contains(#"data-key="default/web""#) == web, "\(query)")
             #expect(page.text.contains(#"data-key="default/db""#) == db, "\(query)")
         }
-        #expect(await bench.ask("/ui/").text.contains("1 not up"))
+        #expect(await bench.ask("/ui/").text.contains("1 unhealthy"))
     }
 
     @Test("Long lists come in parts that say so")
@@ -51,8 +51,8 @@ struct PagesTests {
             #expect(page.text.contains("endpoint value:") && page.text.contains("{&quot;a&quot;:"), "\(path)")
             #expect(page.text.contains("n1") && page.text.contains("api"), "\(path)")
         }
-        #expect(await bench.ask("/ui/instance?id=nobody").text.contains("No instance has this id"))
-        #expect(await bench.ask("/ui/service?name=nobody").text.contains("No instance is registered"))
+        #expect(await bench.ask("/ui/instance?id=nobody").text.contains("Instance not found"))
+        #expect(await bench.ask("/ui/service?name=nobody").text.contains("no registered instances"))
     }
 
     @Test("Changes are told, the newest first, also among many of others")

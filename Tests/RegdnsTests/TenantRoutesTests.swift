@@ -72,6 +72,8 @@ struct TenantRoutesTests {
             "GET /ui/": [Question(path: "/ui/"), Question(path: "/ui/?ns=theirs&q=10.0.0")],
             "GET /ui/service": [Question(path: "/ui/service?name=web&ns=theirs")],
             "GET /ui/instance": [Question(path: "/ui/instance?id=ID&ns=theirs")],
+            "GET /ui/keys": [Question(path: "/ui/keys?ns=theirs&prefix=/skydns/local/skydns/web/")],
+            "GET /ui/key": [Question(path: "/ui/key?ns=theirs&key=/skydns/local/skydns/web/ID")],
             "GET /ui/changes": [Question(path: "/ui/changes")],
             "GET /ui/cluster": [Question(path: "/ui/cluster")], "GET /ui/sources": [Question(path: "/ui/sources")],
             "GET /ui/resolve": [Question(path: "/ui/resolve?name=web.skydns.local&ns=theirs")],

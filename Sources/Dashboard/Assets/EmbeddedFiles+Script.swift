@@ -62,7 +62,7 @@ extension EmbeddedFiles {
             tell("live", "Live");
           } catch {
             const time = new Date(Date.now() - (performance.now() - shownAt)).toLocaleTimeString();
-            tell("lost", `No connection · as of ${time}`);
+            tell("lost", `Disconnected · last updated ${time}`);
           }
           cost = Math.min(performance.now() - start, 2000);
           isAsking = false;
@@ -212,7 +212,7 @@ extension EmbeddedFiles {
           const root = document.documentElement;
           const show = () => {
             button.textContent = names[root.dataset.theme ?? ""];
-            button.title = "Light or dark";
+            button.title = "Switch the colour theme";
           };
           button.hidden = false;
           show();

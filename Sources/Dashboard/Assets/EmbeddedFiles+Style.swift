@@ -104,36 +104,46 @@ extension EmbeddedFiles {
         tbody tr:last-child td { border-bottom: 0; }
         tbody tr:hover { background: light-dark(#f5f9fc, #20262c); }
         td { unicode-bidi: isolate; overflow-wrap: anywhere; }
-        td.id, td.endpoint, td.names, td.metadata, td.lease { white-space: nowrap; }
+        /* Endpoints wrap and are never truncated. */
+        td.id, td.names, td.metadata, td.lease { white-space: nowrap; }
         td.names .why { white-space: normal; }
-        td.id a, td.endpoint > span, td.names a, td.names span, td.metadata code { display: block; overflow: hidden;
+        td.id a, td.names a, td.names span, td.metadata code { display: block; overflow: hidden;
           text-overflow: ellipsis; }
-        td.names li { white-space: normal; }
+        th a { color: inherit; display: block; }
+        th a::after { content: " ↕" / ""; opacity: 0.6; }
+        th[aria-sort] { color: var(--text); }
+        th[aria-sort="ascending"] a::after { content: " ↑" / ""; opacity: 1; }
+        th[aria-sort="descending"] a::after { content: " ↓" / ""; opacity: 1; }
         .kind { font-size: 12px; margin-left: 8px; }
         td .kind { display: block; margin-left: 0; }
-        .count { width: 130px; }
-        .state, .status { width: 164px; }
-        span.status { width: auto; }
-        .id { width: 174px; }
+        .count { width: 96px; }
+        .state { width: 164px; }
+        .event, .size { width: 130px; }
+        .health { width: 200px; }
+        .id { width: 160px; }
         .lease { width: 142px; }
-        .tags { width: 14%; }
-        .names { width: 18%; }
+        .tags { width: 11%; }
+        .names, .problem { width: 17%; }
         p.names { width: auto; }
-        .words { width: 36%; }
-        .source { width: 120px; }
-        .space { width: 130px; }
-        .time { width: 110px; }
+        .words { width: 24%; }
+        .source { width: 100px; }
+        .space { width: 120px; }
+        .time { width: 100px; }
         .trip { width: 100px; }
-        .metadata { width: 13%; }
-        .data { width: 50%; }
-        .number { display: inline-block; min-width: 2.6em; }
-        .down { color: var(--bad); white-space: nowrap; }
+        .metadata { width: 11%; }
+        .data { width: 42%; }
+        .down { display: inline-block; padding: 0 8px; border-radius: 4px; white-space: nowrap; font-weight: 600;
+          color: #fff; background: #b3261e; }
+        .down::before { content: "✕" / ""; margin-right: 6px; }
+        tbody tr.outage { background: light-dark(#fdf0ef, #33201f); box-shadow: inset 4px 0 var(--bad); }
+        .outage td:first-child { font-weight: 700; }
         .new { animation: new 2s ease-out; }
         @keyframes new { from { background: var(--fill); } }
 
         .status { white-space: nowrap; }
         span.status::before { content: ""; display: inline-block; width: 8px; height: 8px; border-radius: 50%;
           background: currentcolor; margin-right: 6px; }
+        span.degraded::before { border-radius: 0; clip-path: polygon(50% 0, 100% 100%, 0 100%); }
         span.good { color: var(--good); }
         span.fair { color: var(--fair); }
         span.bad { color: var(--bad); }
@@ -150,13 +160,18 @@ extension EmbeddedFiles {
         progress.short::-webkit-progress-value { background: var(--fair); }
         progress.short::-moz-progress-bar { background: var(--fair); }
         .left { display: inline-block; min-width: 3.4em; white-space: nowrap; }
-        .pages { display: flex; gap: 16px; padding: 10px; justify-content: end; }
+        .pages, .pages div, .pages form { display: flex; flex-wrap: wrap; align-items: center; gap: 4px; }
+        .pages { gap: 8px 16px; padding: 10px 0; }
+        .pages .range { margin-right: auto; color: var(--soft); }
+        .pages a { padding: 5px 8px; min-width: 30px; text-align: center; border-radius: 5px; }
+        .pages a[aria-current] { background: var(--fill); color: var(--text); font-weight: 600; }
+        .pages input { width: 84px; }
 
         /* The first page */
         .tiles { display: flex; flex-wrap: wrap; gap: 12px; margin-bottom: 20px; }
-        .tile { flex: 1 1 130px; background: var(--panel); border: 1px solid var(--line); border-radius: 6px;
+        .tile { flex: 1 1 120px; background: var(--panel); border: 1px solid var(--line); border-radius: 6px;
           padding: 10px 14px; min-width: 0; min-height: 104px; }
-        .tile.wide { flex: 2 1 250px; }
+        .tile.wide { flex: 2 1 200px; }
         .tile h2 { margin: 0; font-size: 12px; font-weight: 400; color: var(--soft); }
         .figure { font-size: 22px; line-height: 32px; font-weight: 600; white-space: nowrap; }
         .figure .note { font-size: 12px; font-weight: 400; margin-left: 12px; }
@@ -164,13 +179,17 @@ extension EmbeddedFiles {
         .chart { display: block; width: 100%; height: 32px; }
         .chart path { fill: none; stroke-width: 1.5; vector-effect: non-scaling-stroke; stroke: var(--link); }
         .chart .second { stroke: var(--soft); opacity: 0.6; }
-        .split { display: grid; grid-template-columns: minmax(0, 1fr) 330px; gap: 24px; }
+        .split { display: grid; grid-template-columns: minmax(0, 1fr) 340px; gap: 24px; }
         aside h2 { margin: 6px 0 12px; }
         .feed li { display: grid; grid-template-columns: 58px 96px minmax(0, 1fr); gap: 6px; padding: 5px 0;
           font-size: 12px;
           border-bottom: 1px solid var(--line); }
         .feed time { color: var(--soft); }
-        .feed .what { overflow: hidden; text-overflow: ellipsis; white-space: nowrap; color: var(--soft); }
+        .feed .what { overflow-wrap: anywhere; color: var(--soft); }
+        .feed .what span { display: inline-block; }
+        .start { background: var(--panel); border: 1px solid var(--line); padding: 20px; }
+        .start h2 { margin-top: 0; font-size: 16px; }
+        .start pre { background: var(--ground); }
 
         /* One thing */
         .facts { background: var(--panel); border: 1px solid var(--line); max-width: 900px; margin-top: 12px; }
@@ -181,7 +200,14 @@ extension EmbeddedFiles {
         dd { overflow-wrap: anywhere; unicode-bidi: isolate; }
         .names .dns { margin-right: 12px; }
         p.names { overflow-wrap: anywhere; }
-        .path { font-size: 13px; }
+        .path { font-size: 13px; overflow-wrap: anywhere; }
+        nav.path { margin-bottom: 8px; }
+        nav.path a + a::before { content: "›" / ""; display: inline-block; margin: 0 6px; color: var(--soft); }
+        .directory { font-weight: 600; }
+        h1.key { flex: 1 1 240px; white-space: pre-wrap; }
+        pre { margin: 10px 0; padding: 10px 14px; background: var(--panel); border: 1px solid var(--line);
+          max-width: 900px; white-space: pre-wrap; overflow-wrap: anywhere; }
+        pre.binary { white-space: pre; overflow-x: auto; }
         .list li { padding: 5px 0; max-width: 900px; overflow-wrap: anywhere; }
         .reasons li { display: grid; grid-template-columns: 80px minmax(0, 1fr); padding: 4px 0; max-width: 900px;
           overflow-wrap: anywhere; }
@@ -194,20 +220,24 @@ extension EmbeddedFiles {
         .alone input { width: 100%; }
         .alone p { margin-top: 8px; }
 
-        @media (max-width: 1100px) {
+        /* Metadata gives way to the endpoint. It is also on the instance's page. */
+        @media (861px <= width <= 1260px) {
+          .metadata { display: none; }
+        }
+        @media (max-width: 1200px) {
           .split { grid-template-columns: minmax(0, 1fr); }
         }
 
         /* Rows become cards */
-        @media (max-width: 720px) {
+        @media (max-width: 860px) {
           main, footer { padding-left: 12px; padding-right: 12px; }
           .top { flex-wrap: wrap; padding: 8px 12px 0; }
           .top nav { order: 1; flex: 1 0 100%; overflow-x: auto; min-height: 38px; }
-          .top nav a { padding: 0 7px; }
+          .top nav a { padding: 0 5px; font-size: 13px; }
           .node { flex: 1; }
           .wide:not(.tile) { display: none; }
           .tiles { gap: 8px; }
-          .tile { flex: 1 1 28%; padding: 8px 10px; min-height: 0; }
+          .tile { flex: 1 1 40%; padding: 8px 10px; min-height: 0; }
           .tile.wide { flex-basis: 40%; order: 1; }
           .tile .figure { font-size: 18px; line-height: 26px; }
           .tile .figure .note { display: block; margin: -4px 0 0; line-height: 18px; }
@@ -217,12 +247,18 @@ extension EmbeddedFiles {
           tr { display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1fr); padding: 8px 12px; gap: 6px 12px;
             border-bottom: 1px solid var(--line); }
           tr:last-child { border-bottom: 0; }
+          .sortable thead { position: static; display: block; border-bottom: 1px solid var(--line); }
+          .sortable thead tr { display: flex; flex-wrap: wrap; gap: 0 14px; padding: 2px 12px; }
+          .sortable th { width: auto; border: 0; padding: 0; }
+          .sortable th a { padding: 6px 0; }
+          .sortable th:not(:has(a)) { position: absolute; left: -9999px; }
           td { width: auto !important; border: 0; padding: 0; }
           td:first-child { grid-column: 1 / -1; font-weight: 600; }
           td:empty { display: none; }
           td:not(:first-child)::before { content: attr(data-label); display: block; font-size: 12px;
           color: var(--soft); }
-          td.names, td.metadata, td.data { grid-column: 1 / -1; }
+          td.endpoint, td.names, td.problem, td.metadata, td.data { grid-column: 1 / -1; }
+          td.health { overflow: visible; }
           .facts div { grid-template-columns: 104px minmax(0, 1fr); padding: 6px 10px; }
           .filter label { flex: 1 1 30%; }
           .filter .search { flex-basis: 100%; }

@@ -6,6 +6,7 @@ struct Attribute: Sendable {
         case ariaHidden = "aria-hidden"
         case ariaLabel = "aria-label"
         case ariaLive = "aria-live"
+        case ariaSort = "aria-sort"
         case autocomplete, charset, checked
         case `class`
         case cols, content, d

@@ -4,10 +4,10 @@
 /// script, addresses are `Link`s, and all other text is escaped.
 struct HTMLWriter: Sendable {
     enum Element: String {
-        case a, article, aside, body, button, code, datalist, dd, details, div, dl, dt, fieldset, footer, form, h1, h2,
-            head,
-            header, html, input, label, legend, li, link, main, meta, nav, option, p, path, progress, script, section,
-            select, span, strong, summary, svg, table, tbody, td, textarea, th, thead, time, title, tr, ul
+        case a, article, aside, body, button, code, datalist, dd, details, div, dl, dt, fieldset, footer, form, h1, h2
+        case head, header, html, input, label, legend, li, link, main, meta, nav, option, p, path, pre, progress
+        case script, section, select, span, strong, summary, svg, table, tbody, td, textarea, th, thead, time, title
+        case tr, ul
 
         /// Whether it has neither content nor an end.
         fileprivate var isVoid: Bool {

@@ -10,6 +10,8 @@ struct Link: Sendable {
         case change = "/ui/change"
         case register = "/ui/register"
         case resolve = "/ui/resolve"
+        case keys = "/ui/keys"
+        case key = "/ui/key"
         case changes = "/ui/changes"
         case cluster = "/ui/cluster"
         case sources = "/ui/sources"

@@ -9,12 +9,14 @@ struct ChangesPage {
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Changes")
         guard !changes.isEmpty else {
-            html.add(.p, .class("empty"), text: "Nothing has changed that this node remembers.")
+            html.add(.p, .class("empty"), text: "No recent changes on this node.")
             return
         }
         html.table("Changes", ShownChange.columns) { html in
             for change in changes { change.row(visit, &html) }
         }
-        html.add(.p, .class("hint"), text: "The last \(Self.rows) at most. 'regdns watch' prints them as they happen.")
+        html.add(
+            .p, .class("hint"),
+            text: "Shows up to \(Self.rows) changes. Run 'regdns watch' to follow them in a terminal.")
     }
 }

@@ -10,7 +10,7 @@ struct ClusterPage {
     let problem: String
     let status: JSONValue?
 
-    private static let name = Column("Member", "name")
+    private static let name = Column("Node", "name")
     private static let state = Column("State", "state")
     private static let ready = Column("Ready", "count")
     private static let trip = Column("Round trip", "trip")
@@ -33,7 +33,7 @@ struct ClusterPage {
         html.add(.dl, .class("facts")) { html in
             html.fact("Node") { $0.text(status.text("node")) }
             html.fact("Version") { $0.text(status.text("version")) }
-            html.fact("Up for") { $0.text(HTMLWriter.left(Int64((status.number("uptime_seconds") ?? 0) * 1_000))) }
+            html.fact("Uptime") { $0.text(HTMLWriter.left(Int64((status.number("uptime_seconds") ?? 0) * 1_000))) }
             if case .object(let facts)? = status.member("facts") {
                 for (name, value) in facts {
                     html.fact(name.replacing("_", with: " ")) { $0.text(value.stringValue ?? "") }
@@ -42,7 +42,7 @@ struct ClusterPage {
         }
         let warnings = status.strings("warnings")
         guard !warnings.isEmpty else { return }
-        html.add(.h2, text: "Settings to look at")
+        html.add(.h2, text: "Configuration warnings")
         html.add(.ul, .class("list")) { html in
             for warning in warnings { html.add(.li, text: warning) }
         }

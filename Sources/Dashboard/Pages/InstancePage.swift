@@ -8,7 +8,7 @@ struct InstancePage {
     let instance: ShownInstance
     /// What somebody has just done with it, as the address says.
     private static let done = [
-        "registered": "It is registered.", "changed": "Its status is changed.",
+        "registered": "Instance registered.", "changed": "Status updated.",
     ]
 
     func write(into html: inout HTMLWriter) {
@@ -31,9 +31,9 @@ struct InstancePage {
             html.text(instance.endpoint)
             html.add(.span, .class("kind"), text: instance.endpointType)
         }
-        html.fact("Answers at") { html in
+        html.fact("DNS names") { html in
             if instance.names.isEmpty {
-                html.add(.span, .class("why"), text: "nothing: " + instance.silence)
+                html.add(.span, .class("why"), text: "Does not resolve: " + instance.silence)
             }
             html.add(.ul) { html in
                 for name in instance.names { html.add(.li) { $0.name(name, visit) } }
@@ -53,7 +53,7 @@ struct InstancePage {
         }
         html.fact("Registered") { $0.time(instance.entry.registeredAt) }
         if !instance.tags.isEmpty { html.fact("Tags") { $0.tags(instance.tags) } }
-        html.fact("From") { $0.text(instance.entry.sourceName) }
+        html.fact("Source") { $0.text(instance.entry.sourceName) }
         html.fact("Node") { $0.text(instance.nodes.isEmpty ? "all" : instance.nodes) }
         for (name, value) in instance.additions {
             let text = value.stringValue ?? String(decoding: value.serialized(), as: UTF8.self)
@@ -62,18 +62,18 @@ struct InstancePage {
         if let metadata = instance.metadata {
             html.fact("Metadata") { $0.add(.code, text: String(decoding: metadata.serialized(), as: UTF8.self)) }
         }
-        html.fact("Key in etcd's API") { $0.add(.code, text: instance.key) }
+        html.fact("etcd key") { $0.add(.a, .href(.key(instance.entry.key, visit)), text: instance.key) }
     }
 
     private static let titles = [
-        "priority": "Priority", "weight": "Weight", "text": "Text", "ttl_answer": "TTL of answers, in seconds",
+        "priority": "Priority", "weight": "Weight", "text": "TXT record", "ttl_answer": "DNS TTL (seconds)",
     ]
 
     private func actions(_ html: inout HTMLWriter) {
         html.add(.div, .class("actions")) { html in
             for status in instance.statuses where !status.isExactly(instance.status) {
                 let link = Link(.change, ["id": instance.id, "to": status])
-                html.add(.a, .class("button"), .href(link), text: "Set \(status)…")
+                html.add(.a, .class("button"), .href(link), text: "Set to \(status)…")
             }
             if instance.canBeDeregistered {
                 let link = Link(.change, ["id": instance.id, "to": ChangePage.gone])
@@ -108,12 +108,14 @@ struct ChangePage {
     /// Whether it can be done at all.
     var isPossible: Bool { isDeregistration ? instance.canBeDeregistered : instance.statuses.contains(wish) }
 
-    var title: String { isDeregistration ? "Deregister this instance?" : "Set it \(wish)?" }
+    var title: String { isDeregistration ? "Deregister this instance?" : "Set this instance to \(wish)?" }
 
     private var effect: String {
-        if isDeregistration { return "The DNS forgets it at once. If its program still runs, it may register again." }
-        if wish == "UP" { return "The DNS answers with it from then on." }
-        return "The DNS does not answer with it any more, until it is UP again."
+        if isDeregistration {
+            return "The instance stops resolving immediately. If its process is still running, it may register again."
+        }
+        if wish == "UP" { return "regdns will include the instance in DNS responses." }
+        return "regdns will omit the instance from DNS responses until its status is UP again."
     }
 
     func write(into html: inout HTMLWriter) {
@@ -130,8 +132,8 @@ struct ChangePage {
             html.hidden("to", wish)
             html.add(
                 .button, .class(isDeregistration ? "main danger" : "main"),
-                text: isDeregistration ? "Deregister" : "Set \(wish)")
-            html.add(.a, .class("button"), .href(Link(.instance, ["id": instance.id])), text: "Keep it as it is")
+                text: isDeregistration ? "Deregister" : "Set to \(wish)")
+            html.add(.a, .class("button"), .href(Link(.instance, ["id": instance.id])), text: "Cancel")
         }
     }
 }
@@ -142,7 +144,7 @@ struct GonePage {
 
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: id)
-        html.add(.p, .class("empty"), text: "No instance has this id. Its lease is over, or it was deregistered.")
-        html.add(.p) { $0.add(.a, .href(Link(.changes)), text: "What has changed of late") }
+        html.add(.p, .class("empty"), text: "Instance not found. It may have expired or been deregistered.")
+        html.add(.p) { $0.add(.a, .href(Link(.changes)), text: "View recent changes") }
     }
 }

@@ -12,8 +12,8 @@ struct Page: Sendable {
     }
 
     private static let views: [(place: Link.Place, title: String, isOfServer: Bool)] = [
-        (.services, "Services", false), (.changes, "Changes", false), (.resolve, "Resolve", false),
-        (.cluster, "Cluster", true), (.sources, "Sources", true),
+        (.services, "Services", false), (.keys, "Keys", false), (.changes, "Changes", false),
+        (.resolve, "Resolve", false), (.cluster, "Cluster", true), (.sources, "Sources", true),
     ]
 
     let visit: Visit
@@ -31,7 +31,7 @@ struct Page: Sendable {
         html.add(.html, .init(.lang, "en"), visit.theme.map { .init(.dataTheme, $0) }) { html in
             Self.head(title, &html)
             html.add(.body, isLive ? nil : .flag(.dataPause), events.map(Attribute.events)) { html in
-                html.add(.a, .class("skip"), .href(Link(within: "main")), text: "Skip to the content")
+                html.add(.a, .class("skip"), .href(Link(within: "main")), text: "Skip to content")
                 header(&html)
                 problems(&html)
                 html.add(.main, .id("main"), .init(.tabindex, "-1"), content: main)
@@ -58,14 +58,14 @@ struct Page: Sendable {
     private func header(_ html: inout HTMLWriter) {
         html.add(.header, .class("top")) { html in
             html.add(.a, .class("brand"), .href(Link(.services)), text: "regdns")
-            html.add(.nav, .init(.ariaLabel, "Views")) { html in
+            html.add(.nav, .init(.ariaLabel, "Main")) { html in
                 for view in Self.views where !view.isOfServer || visit.seesServer {
                     html.add(
                         .a, .href(Link(view.place)), view.place == place ? .init(.ariaCurrent, "page") : nil,
                         text: view.title)
                 }
             }
-            html.add(.span, .class("node"), .init(.title, "The node that answers")) { html in
+            html.add(.span, .class("node"), .init(.title, "The node that served this page")) { html in
                 html.add(.span, .class("wide"), text: "node ")
                 html.text(server.node)
             }
@@ -84,7 +84,7 @@ struct Page: Sendable {
         let reasons = status.strings("not_ready").map { ("Not ready", $0) }
         let degraded = status.elements("degraded").map { ($0.text("what"), $0.text("why")) }
         guard !(reasons + degraded).isEmpty else { return }
-        html.add(.section, .class("problems"), .init(.ariaLabel, "What is wrong")) { html in
+        html.add(.section, .class("problems"), .init(.ariaLabel, "Problems")) { html in
             html.add(.ul) { html in
                 for (what, why) in reasons + degraded {
                     html.add(.li) { html in
@@ -101,7 +101,7 @@ struct Page: Sendable {
             var parts: [String] = []
             if let status = server.status { parts.append("regdns \(status.text("version"))") }
             if visit.sight == .all {
-                parts.append("All namespaces, to read: registrations are changed by their tenants")
+                parts.append("Operator token: read-only access to all namespaces")
             }
             if visit.sight != .all, visit.isSignedIn { parts.append("Namespace \(visit.namespace.tenant)") }
             html.text(parts.joined(separator: " · "))
@@ -143,16 +143,30 @@ extension HTMLWriter {
     }
 
     /// A table whose rows become cards where there is no room.
-    mutating func table(_ label: String, _ columns: [Column], rows: (inout HTMLWriter) -> Void) {
-        add(.table, .init(.ariaLabel, label)) { html in
+    ///
+    /// - Parameter sorting: the current order, and the address that the headings of sortable columns link to.
+    mutating func table(
+        _ label: String, _ columns: [Column], sorting: (order: ListOrder, address: ListAddress)? = nil,
+        rows: (inout HTMLWriter) -> Void
+    ) {
+        add(.table, .init(.ariaLabel, label), sorting == nil ? nil : .class("sortable")) { html in
             html.add(.thead) { html in
                 html.add(.tr) { html in
-                    for column in columns {
-                        html.add(.th, .init(.scope, "col"), .class(column.kind), text: column.title)
-                    }
+                    for column in columns { html.heading(column, sorting) }
                 }
             }
             html.add(.tbody, content: rows)
+        }
+    }
+
+    private mutating func heading(_ column: Column, _ sorting: (order: ListOrder, address: ListAddress)?) {
+        guard let field = column.sortField, let (order, address) = sorting else {
+            add(.th, .init(.scope, "col"), .class(column.kind), text: column.title)
+            return
+        }
+        let direction = Attribute(.ariaSort, order.isDescending ? "descending" : "ascending")
+        add(.th, .init(.scope, "col"), .class(column.kind), order.field == field ? direction : nil) { html in
+            html.add(.a, .href(address.adding(order.query(toggling: field)).link), text: column.title)
         }
     }
 
@@ -182,16 +196,6 @@ extension HTMLWriter {
             }
         }
     }
-
-    /// Says which part of a long list is shown, and leads to the others.
-    mutating func pages(_ part: ListPart, _ link: (_ page: Int) -> Link) {
-        guard part.pages > 1 else { return }
-        add(.nav, .class("pages"), .init(.ariaLabel, "Pages")) { html in
-            if part.page > 1 { html.add(.a, .href(link(part.page - 1)), .init(.rel, "prev"), text: "Previous") }
-            html.add(.span, text: "\(part.range.lowerBound + 1)–\(part.range.upperBound) of \(part.count)")
-            if part.page < part.pages { html.add(.a, .href(link(part.page + 1)), .init(.rel, "next"), text: "Next") }
-        }
-    }
 }
 
 /// A column of a table.
@@ -199,8 +203,12 @@ struct Column: Sendable {
     let title: String
     /// The class of its cells, which gives them their width.
     let kind: String
+    /// Nil if the table cannot be sorted by this column.
+    let sortField: ListOrder.Field?
 
-    init(_ title: String, _ kind: String) { (self.title, self.kind) = (title, kind) }
+    init(_ title: String, _ kind: String, sortedBy sortField: ListOrder.Field? = nil) {
+        (self.title, self.kind, self.sortField) = (title, kind, sortField)
+    }
 }
 
 /// The part of a long list that a page shows.

@@ -15,23 +15,23 @@ struct RegisterPage {
         html.add(.h1, text: "Register an instance")
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
         html.form(Link(.register), visit, .class("fields")) { html in
-            field("service", "Service", &html, hint: "Its name in the DNS follows from it", isNeeded: true)
-            field("endpoint", "Endpoint", &html, hint: "Like 10.0.0.7:8000 or http://host:8000", isNeeded: true)
+            field("service", "Service", &html, hint: "Determines the DNS name", isNeeded: true)
+            field("endpoint", "Endpoint", &html, hint: "For example, 10.0.0.7:8000 or http://host:8000", isNeeded: true)
             html.choice("type", label: "Type", Self.types.map { ($0, $0) }, chosen: or("type", "tcp"))
-            field("tags", "Tags", &html, hint: "Several with commas between")
+            field("tags", "Tags", &html, hint: "Separated by commas")
             html.choice(
                 "status", label: "Status", ["UP", "STARTING", "OUT_OF_SERVICE"].map { ($0, $0) },
                 chosen: or("status", "UP"))
             field(
                 "lease", "Lease in seconds", &html,
-                hint: "Empty: it stays until somebody deregisters it. Else its program has to send heartbeats")
+                hint: "The instance expires after this long without a heartbeat. Leave empty to never expire")
             html.add(.details) { html in
-                html.add(.summary, text: "More")
-                field("id", "Id", &html, hint: "Empty: made of service and endpoint")
-                field("priority", "Priority", &html, hint: "Of SRV records")
-                field("weight", "Weight", &html, hint: "Of SRV records")
-                field("text", "Text", &html, hint: "Of the TXT record")
-                field("metadata", "Metadata", &html, hint: "Any JSON")
+                html.add(.summary, text: "More options")
+                field("id", "ID", &html, hint: "Leave empty to derive it from the service and endpoint")
+                field("priority", "Priority", &html, hint: "Used in SRV records")
+                field("weight", "Weight", &html, hint: "Used in SRV records")
+                field("text", "Text", &html, hint: "Returned in the TXT record")
+                field("metadata", "Metadata", &html, hint: "Any JSON value")
             }
             html.add(.div, .class("actions")) { html in
                 html.add(.button, .class("main"), text: "Register")
@@ -82,12 +82,12 @@ struct RegisterPage {
             do throws(JSONError) {
                 json.member("metadata", try JSONValue.parse(Array(form["metadata"].utf8)))
             } catch {
-                throw refused.with(detail: "metadata: expected JSON, like {\"team\":\"x\"}; \(error)")
+                throw refused.with(detail: "metadata: expected JSON, such as {\"team\":\"x\"}; \(error)")
             }
         }
         json.endObject()
         return json.bytes
     }
 
-    private static let refused = APIError(.badRequest, "It was not registered", detail: "")
+    private static let refused = APIError(.badRequest, "Failed to register the instance", detail: "")
 }

@@ -31,7 +31,7 @@ struct ResolvePage {
             }
             // For an address its name is asked, else addresses.
             html.choice("type", label: "Type", [("", "A or PTR")] + Self.types.map { ($0, $0) }, chosen: type)
-            html.add(.button, .class("main"), text: "Ask")
+            html.add(.button, .class("main"), text: "Resolve")
         }
         if !problem.isEmpty { html.add(.p, .class("error"), .init(.role, "alert"), text: problem) }
         if let answer { write(answer, &html) }
@@ -43,19 +43,21 @@ struct ResolvePage {
             html.add(.span, .class(code == "NOERROR" ? "status good" : "status bad"), text: code)
             var facts: [String] = []
             if answer.member("authoritative")?.boolValue == true { facts.append("authoritative") }
-            if answer.member("truncated")?.boolValue == true { facts.append("truncated: the whole answer needs TCP") }
-            if !answer.text("source").isEmpty { facts.append("from \(answer.text("source"))") }
+            if answer.member("truncated")?.boolValue == true {
+                facts.append("truncated: the full response requires TCP")
+            }
+            if !answer.text("source").isEmpty { facts.append("source: \(answer.text("source"))") }
             html.text(facts.joined(separator: " · "))
         }
         for (title, member) in [("Answer", "answers"), ("Authority", "authority"), ("Additional", "additional")] {
             records(title, answer.elements(member), &html)
         }
         if answer.elements("answers").isEmpty {
-            html.add(.p, .class("empty"), text: "There is no record in the answer.")
+            html.add(.p, .class("empty"), text: "The answer section is empty.")
         }
         let reasons = answer.elements("why")
         guard !reasons.isEmpty else { return }
-        html.add(.h2, text: "Why")
+        html.add(.h2, text: "Explanation")
         html.add(.ul, .class("reasons"), .id("why")) { html in
             for reason in reasons { write(reason: reason, &html) }
         }

@@ -7,64 +7,58 @@ struct ServicePage {
     let visit: Visit
     let service: String
     let filter: ListFilter
+    let order: ListOrder
     /// What the DNS answers with all of them.
     let names: [String]
-    let entries: [Entry]
+    let list: InstanceList
     let part: ListPart
     let instances: [ShownInstance]
-    /// How many there are, and how many the filter wants.
-    let count: Int
 
-    private static let id = Column("Instance", "id")
-    private static let endpoint = Column("Endpoint", "endpoint")
-    private static let status = Column("Status", "state")
+    private static let id = Column("Instance", "id", sortedBy: .id)
+    private static let endpoint = Column("Endpoint", "endpoint", sortedBy: .endpoint)
+    private static let status = Column("Status", "state", sortedBy: .status)
     private static let lease = Column("Lease", "lease")
     private static let tags = Column("Tags", "tags")
-    private static let source = Column("From", "source")
-    private static let names = Column("Answers at", "names")
+    private static let source = Column("Source", "source", sortedBy: .source)
+    private static let names = Column("DNS name", "names")
     private static let metadata = Column("Metadata", "metadata")
 
     func write(into html: inout HTMLWriter) {
         let space = visit.shown(visit.namespace)
         html.add(.div, .class("title")) { html in
             html.add(.h1, text: service)
+            if list.total > 0 { html.health(healthy: list.healthy, of: list.total) }
+            let matching = filter.isEmpty ? "" : "\(grouped(list.matching.count)) of "
+            html.add(.span, .class("hint"), text: matching + counted(list.total, "instance"))
             if visit.mayWrite {
                 html.add(
-                    .a, .class("button"), .href(Link(.register, ["service": service])), text: "Add an instance…")
+                    .a, .class("button"), .href(Link(.register, ["service": service])), text: "Add an instance")
             }
         }
         html.add(.p, .class("names")) { html in
-            html.add(.span, .class("hint"), text: names.isEmpty ? "The DNS has no name for it." : "In the DNS: ")
+            html.add(.span, .class("hint"), text: names.isEmpty ? "This service does not resolve." : "Resolves as ")
             for name in names { html.name(name, visit) }
         }
+        let address = ListAddress(.service, [("name", service), ("ns", space)])
         FilterForm(
-            visit: visit, place: .service, fixed: [("name", service), ("ns", space ?? "")], filter: filter,
-            statuses: Set(entries.prefix(Self.looked).map(\.shownStatus)),
-            sources: Set(entries.prefix(Self.looked).map(\.sourceName)), tags: tagChoices
+            visit: visit, address: address.adding(order.query), filter: filter, choices: list.choices, namespaces: nil
         ).write(into: &html)
+        guard list.total > 0 else {
+            html.add(.p, .class("empty"), text: "This service has no registered instances.")
+            return
+        }
         guard !instances.isEmpty else {
-            let text = count == 0 ? "No instance is registered." : "None of \(count) instances is like that."
-            html.add(.p, .class("empty"), text: text)
+            html.noMatches("No instance matches the filters.", clearing: address.adding(order.query))
             return
         }
         let columns = [
             Self.id, Self.endpoint, Self.status, Self.lease, Self.tags, Self.source, Self.names, Self.metadata,
         ]
-        html.table("Instances", columns) { html in
+        let filtered = address.adding(filter.query)
+        html.table("Instances", columns, sorting: (order, filtered)) { html in
             for instance in instances { row(instance, &html) }
         }
-        html.pages(part) { page in
-            Link(.service, [("name", service), ("ns", space)] + filter.query + [("page", "\(page)")])
-        }
-    }
-
-    /// Instances that choices of the filter are taken from.
-    private static let looked = 1_000
-
-    private var tagChoices: Set<String> {
-        var tags: Set<String> = []
-        for entry in entries.prefix(Self.looked) where tags.count < 100 { tags.formUnion(entry.identity?.tags ?? []) }
-        return tags
+        html.pages(part, filtered.adding(order.query))
     }
 
     private func row(_ instance: ShownInstance, _ html: inout HTMLWriter) {
@@ -74,7 +68,7 @@ struct ServicePage {
                 html.add(.a, .href(link), .init(.title, instance.id), text: instance.id)
             }
             html.cell(Self.endpoint) { html in
-                html.add(.span, .init(.title, instance.endpoint), text: instance.endpoint)
+                html.add(.span, text: instance.endpoint)
                 html.add(.span, .class("kind"), text: instance.endpointType)
             }
             html.cell(Self.status) { $0.status(instance.status) }
@@ -106,18 +100,18 @@ extension HTMLWriter {
     /// A name of the DNS, which leads to its answer.
     mutating func name(_ name: String, _ visit: Visit) {
         let link = Link(.resolve, ["name": name, "ns": visit.shown(visit.namespace)])
-        add(.a, .class("dns"), .href(link), .init(.title, "Ask for \(name)"), text: name)
+        add(.a, .class("dns"), .href(link), .init(.title, "Resolve \(name)"), text: name)
     }
 
     /// What is left of a lease; the script counts it down.
     mutating func lease(_ lease: ShownInstance.Lease) {
         switch lease {
-        case .none: add(.span, .class("hint"), text: "stays")
+        case .none: add(.span, .class("hint"), text: "none")
         case .paused: add(.span, .class("hint"), text: "paused")
         case .runs(let left, let length):
             add(
                 .progress, .init(.max, "\(length)"), .init(.value, "\(min(left, length))"),
-                .init(.dataLeft, "\(left)"), .init(.ariaLabel, "Left of the lease"))
+                .init(.dataLeft, "\(left)"), .init(.ariaLabel, "Lease remaining"))
             add(.span, .class("left"), text: Self.left(left))
         }
     }

@@ -6,18 +6,25 @@ import RegistryStore
 struct ServicesPage {
     let visit: Visit
     let filter: ListFilter
+    let order: ListOrder
     let list: ServiceList
+    /// The namespaces suggested to an operator.
+    let namespaces: [String]
     let changes: [ShownChange]
     let traffic: [TrafficSample]
     /// Members of the cluster and sources, as the API lists them; nil for those who may not see them.
     let members: [JSONValue]?
     let sources: [JSONValue]?
 
-    private static let name = Column("Service", "name")
-    private static let instances = Column("Instances", "count")
+    private static let name = Column("Service", "name", sortedBy: .name)
+    private static let health = Column("Health", "health", sortedBy: .health)
+    private static let instances = Column("Instances", "count", sortedBy: .instances)
     private static let tags = Column("Tags", "words")
-    private static let source = Column("From", "source")
-    private static let namespace = Column("Namespace", "space")
+    private static let source = Column("Source", "source", sortedBy: .source)
+    private static let namespace = Column("Namespace", "space", sortedBy: .namespace)
+
+    /// This list without its filter and order.
+    private var address: ListAddress { ListAddress(.services, [("ns", visit.sight == .all ? visit.exact("ns") : nil)]) }
 
     func write(into html: inout HTMLWriter) {
         tiles(&html)
@@ -25,17 +32,21 @@ struct ServicesPage {
             html.add(.section, .init(.ariaLabel, "Services")) { html in
                 html.add(.div, .class("title")) { html in
                     html.add(.h1, text: "Services")
-                    if visit.mayWrite { html.add(.a, .class("button"), .href(Link(.register)), text: "Register…") }
+                    let matching = filter.isEmpty ? "" : "\(grouped(list.wanted.count)) of "
+                    html.add(.span, .class("hint"), text: matching + counted(list.services, "service"))
+                    if visit.mayWrite {
+                        html.add(.a, .class("button"), .href(Link(.register)), text: "Register an instance")
+                    }
                 }
                 FilterForm(
-                    visit: visit, place: .services, filter: filter, statuses: list.statuses, sources: list.sources,
-                    tags: list.tags
+                    visit: visit, address: ListAddress(.services, order.query), filter: filter, choices: list.choices,
+                    namespaces: visit.sight == .all ? namespaces : nil
                 ).write(into: &html)
-                table(&html)
+                if list.services == 0 { gettingStarted(&html) } else { table(&html) }
             }
             html.add(.aside, .init(.ariaLabel, "Recent changes")) { html in
                 html.add(.h2) { $0.add(.a, .href(Link(.changes)), text: "Recent changes") }
-                if changes.isEmpty { html.add(.p, .class("hint"), text: "Nothing has changed since the start.") }
+                if changes.isEmpty { html.add(.p, .class("hint"), text: "No recent changes.") }
                 html.add(.ul, .class("feed")) { html in
                     for change in changes { change.item(visit, &html) }
                 }
@@ -43,58 +54,79 @@ struct ServicesPage {
         }
     }
 
+    /// Explains how to register the first service.
+    private func gettingStarted(_ html: inout HTMLWriter) {
+        let server = "\(visit.call.saysHTTPS ? "https" : "http")://\(visit.call.authority)"
+        let options = "--server \(server)" + (visit.isSignedIn ? " --token TOKEN" : "")
+        html.add(.div, .class("start")) { html in
+            let isOneNamespace = visit.sight == .all && !visit.exact("ns").isEmpty
+            html.add(.h2, text: isOneNamespace ? "No services in this namespace" : "No services yet")
+            let how = visit.mayWrite ? "from the command line" : "with the token of a namespace"
+            html.add(.p, text: "Register an instance \(how), and it appears here:")
+            html.add(.pre) { $0.add(.code, text: "regdns add web 10.0.0.7:8080 --lease never \(options)") }
+            html.add(
+                .p, .class("hint"),
+                text: "Services can also register through the HTTP API or with a Consul, Eureka or etcd client, and "
+                    + "regdns can discover them from Docker, Kubernetes and files.")
+        }
+    }
+
     private func table(_ html: inout HTMLWriter) {
-        let part = ListPart(list.wanted.count, page: visit.page)
         guard !list.wanted.isEmpty else {
-            let text =
-                list.services == 0
-                ? "No service is registered yet." : "None of \(list.services) services has an instance like that."
-            html.add(.p, .class("empty"), text: text)
+            html.noMatches("No service matches the filters.", clearing: address.adding(order.query))
             return
         }
-        let columns = [Self.name, Self.instances, Self.tags, Self.source]
-        html.table("Services", columns + (visit.sight == .all ? [Self.namespace] : [])) { html in
-            for service in list.wanted[part.range] { row(service, &html) }
+        let part = ListPart(list.wanted.count, page: visit.page)
+        let filtered = address.adding(filter.query)
+        var columns = [Self.name, Self.health, Self.instances, Self.tags, Self.source]
+        if visit.sight == .all { columns.append(Self.namespace) }
+        html.table("Services", columns, sorting: (order, filtered)) { html in
+            for service in list.rows(part, order) { row(service, &html) }
         }
-        html.pages(part) { page in Link(.services, filter.query + [("page", "\(page)")]) }
+        html.pages(part, filtered.adding(order.query))
     }
 
     private func row(_ service: ServiceSummary, _ html: inout HTMLWriter) {
         let space = visit.shown(service.namespace)
-        html.row("\(service.namespace.tenant)/\(service.name)") { html in
+        let key = Attribute(.dataKey, "\(service.namespace.tenant)/\(service.name)")
+        html.add(.tr, key, service.health == .down ? .class("outage") : nil) { html in
             html.cell(Self.name) { html in
                 html.add(.a, .href(Link(.service, ["name": service.name, "ns": space])), text: service.name)
             }
-            html.cell(Self.instances) { html in
-                let down = service.instances - service.up
-                html.add(.span, .class("number"), text: "\(service.instances)")
-                if down > 0 { html.add(.span, .class("down"), text: "\(down) not up") }
-            }
-            html.cell(Self.tags) { $0.tags(service.tags.sorted(), hasMore: service.hasMoreTags) }
-            html.cell(Self.source, service.sources.joined(separator: ", "))
+            html.cell(Self.health) { $0.health(healthy: service.up, of: service.instances) }
+            html.cell(Self.instances, grouped(service.instances))
+            html.cell(Self.tags) { $0.tags(service.tags.sortedIgnoringCase(), hasMore: service.hasMoreTags) }
+            html.cell(Self.source, service.sources.sorted().joined(separator: ", "))
             if let space { html.cell(Self.namespace, space) }
         }
     }
 
     private func tiles(_ html: inout HTMLWriter) {
         html.add(.div, .class("tiles")) { html in
-            let down = list.instances - list.up
+            let unhealthy = list.instances - list.up
+            let unhealthyLink = address.adding([("status", ListFilter.notUp)]).link
+            let isEmpty = list.services == 0
             html.tile(
-                "Instances", "\(list.instances)",
-                note: down == 0 ? "all up" : "\(down) not up", isBad: down > 0,
-                to: down == 0 ? nil : Link(.services, ["status": ListFilter.notUp]))
+                "Services", grouped(list.services),
+                note: isEmpty ? "none registered" : list.down == 0 ? "all available" : "\(grouped(list.down)) down",
+                isBad: list.down > 0, to: list.down == 0 ? nil : unhealthyLink)
+            html.tile(
+                "Instances", grouped(list.instances),
+                note: isEmpty ? "none registered" : unhealthy == 0 ? "all healthy" : "\(grouped(unhealthy)) unhealthy",
+                isBad: unhealthy > 0, to: unhealthy == 0 ? nil : unhealthyLink)
             if visit.seesServer {
                 TrafficCharts(samples: traffic).write(into: &html)
                 let alive = members?.count { $0.text("state") == "alive" } ?? 0
                 let count = members?.count ?? 0
                 html.tile(
-                    "Members", count == 0 ? "1" : "\(count)",
-                    note: count == 0 ? "runs alone" : alive == count ? "all alive" : "\(count - alive) not alive",
+                    "Nodes", count == 0 ? "1" : "\(count)",
+                    note: count == 0 ? "standalone" : alive == count ? "all alive" : "\(count - alive) not alive",
                     isBad: alive < count, to: Link(.cluster))
                 let lost = sources?.count { $0.text("state") == "lost" } ?? 0
                 html.tile(
                     "Sources", "\(sources?.count ?? 0)",
-                    note: sources?.isEmpty ?? true ? "none is set up" : lost == 0 ? "all answer" : "\(lost) lost",
+                    note: sources?.isEmpty ?? true
+                        ? "none configured" : lost == 0 ? "all connected" : "\(lost) unreachable",
                     isBad: lost > 0, to: Link(.sources))
             }
         }
@@ -102,6 +134,15 @@ struct ServicesPage {
 }
 
 extension HTMLWriter {
+    /// The health of a service, as a word and a symbol as well as a colour.
+    mutating func health(healthy: Int, of total: Int) {
+        switch ServiceHealth(healthy: healthy, of: total) {
+        case .down: add(.strong, .class("down"), text: "No healthy instances")
+        case .degraded: add(.span, .class("status fair degraded"), text: "\(grouped(total - healthy)) unhealthy")
+        case .healthy: add(.span, .class("status good"), text: "Healthy")
+        }
+    }
+
     /// A figure that is seen at a glance.
     mutating func tile(_ title: String, _ value: String, note: String, isBad: Bool, to link: Link?) {
         add(.div, .class(isBad ? "tile bad" : "tile")) { html in
@@ -110,46 +151,6 @@ extension HTMLWriter {
             html.add(.p, .class("note")) { html in
                 if let link { html.add(.a, .href(link), text: note) } else { html.text(note) }
             }
-        }
-    }
-}
-
-/// What chooses the rows of a list: a plain form, which the script sends while one writes.
-struct FilterForm {
-    let visit: Visit
-    let place: Link.Place
-    /// Of which list it is one, as hidden fields.
-    var fixed: [(name: String, value: String)] = []
-    let filter: ListFilter
-    let statuses: Set<String>
-    let sources: Set<String>
-    let tags: Set<String>
-
-    func write(into html: inout HTMLWriter) {
-        html.add(.form, .class("filter"), .action(Link(place)), .flag(.dataFilter), .init(.role, "search")) { html in
-            for field in fixed where !field.value.isEmpty { html.hidden(field.name, field.value) }
-            html.add(.label, .class("search")) { html in
-                html.add(.span, text: "Search")
-                html.add(
-                    .input, .init(.type, "search"), .init(.name, "q"), .init(.value, filter.search),
-                    .init(.placeholder, "Name, id, endpoint or tag"), .init(.autocomplete, "off"),
-                    .init(.spellcheck, "false"), .init(.title, "Press / to get here"))
-            }
-            let words = statuses.sorted().map { (value: $0, title: $0) }
-            html.choice(
-                "status", label: "Status", [("", "Any"), (ListFilter.notUp, "Not up")] + words, chosen: filter.status)
-            html.choice(
-                "tag", label: "Tag", [("", "Any")] + tags.sorted().map { ($0, $0) }, chosen: filter.tag)
-            html.choice(
-                "source", label: "From", [("", "Any")] + sources.sorted().map { ($0, $0) }, chosen: filter.source)
-            if visit.sight == .all, fixed.isEmpty {
-                html.add(.label) { html in
-                    html.add(.span, text: "Namespace")
-                    html.add(.input, .init(.name, "ns"), .init(.value, visit["ns"]), .init(.autocomplete, "off"))
-                }
-            }
-            // The script needs none.
-            html.add(.button, .flag(.dataOwn), text: "Filter")
         }
     }
 }

@@ -23,8 +23,8 @@ struct SignInPage {
                     }
                     html.add(
                         .p, .class("hint"),
-                        text: "The token of a namespace shows what is registered there, the operators' token all. It "
-                            + "stays in this browser until you sign out or close it.")
+                        text: "A namespace token shows that namespace. The operator token shows all namespaces. You "
+                            + "stay signed in until you sign out or close the browser.")
                 }
             }
         }
@@ -42,7 +42,7 @@ struct RefusalPage {
                 html.add(.main, .id("main")) { html in
                     html.add(.h1, text: error.message)
                     html.add(.p, text: error.detail)
-                    html.add(.p) { $0.add(.a, .href(Link(.services)), text: "All services") }
+                    html.add(.p) { $0.add(.a, .href(Link(.services)), text: "Back to services") }
                 }
             }
         }

@@ -8,21 +8,20 @@ struct SourcesPage {
 
     private static let source = Column("Source", "name")
     private static let state = Column("State", "state")
-    private static let place = Column("Place", "endpoint")
-    private static let listed = Column("Last list", "time")
-    private static let things = Column("Listed", "count")
+    private static let place = Column("Location", "endpoint")
+    private static let listed = Column("Last sync", "time")
+    private static let things = Column("Objects", "count")
     private static let entries = Column("Instances", "count")
     private static let writer = Column("Written by", "source")
-    private static let problem = Column("What is wrong", "names")
+    private static let problem = Column("Problems", "problem")
 
     func write(into html: inout HTMLWriter) {
         html.add(.h1, text: "Sources")
         guard !sources.isEmpty else {
             html.add(
                 .p, .class("empty"),
-                text:
-                    "None is set up. With --catalog-docker, --catalog-kubernetes, --catalog-files and others of their "
-                    + "kind regdns finds services that do not register themselves.")
+                text: "No sources are configured. Start regdns with a flag such as --catalog-docker, "
+                    + "--catalog-kubernetes or --catalog-files to discover services that do not register themselves.")
             return
         }
         let columns = [
@@ -42,7 +41,7 @@ struct SourcesPage {
             html.cell(Self.place, source.text("place"))
             html.cell(Self.listed) { html in
                 let time = CivilTime.unixMilliseconds(rfc3339: source.text("last_list"))
-                if let time { html.time(time) } else { html.text("not yet") }
+                if let time { html.time(time) } else { html.text("never") }
             }
             html.cell(Self.things, HTMLWriter.decimal(source.number("things") ?? 0))
             html.cell(Self.entries, HTMLWriter.decimal(source.number("entries") ?? 0))

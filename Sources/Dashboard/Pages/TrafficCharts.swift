@@ -23,20 +23,20 @@ struct TrafficCharts {
     func write(into html: inout HTMLWriter) {
         let last = samples.last
         html.add(.div, .class("tile wide")) { html in
-            html.add(.h2, text: "Questions a second")
+            html.add(.h2, text: "DNS queries/s")
             html.add(.p, .class("figure"), text: Self.rate(last?.questions ?? 0))
-            chart("Questions a second over the last minutes", [("first", samples.map(\.questions))], &html)
+            chart("Recent DNS queries per second", [("first", samples.map(\.questions))], &html)
         }
         html.add(.div, .class("tile wide")) { html in
-            html.add(.h2, text: "Time to answer")
+            html.add(.h2, text: "DNS latency (median)")
             html.add(.p, .class("figure")) { html in
                 html.text(last?.median.map(HTMLWriter.time(milliseconds:)) ?? "–")
                 let slowest = last?.slowest.map(HTMLWriter.time(milliseconds:)) ?? "–"
                 html.add(
-                    .span, .class("note"), .init(.title, "99 of 100 answers take no longer"), text: "99 %: \(slowest)")
+                    .span, .class("note"), .init(.title, "99th percentile"), text: "p99 \(slowest)")
             }
             chart(
-                "Time to answer over the last minutes: half of the answers, and 99 of 100",
+                "Recent DNS latency: median and 99th percentile",
                 [("second", samples.map(\.slowest)), ("first", samples.map(\.median))], &html)
         }
     }

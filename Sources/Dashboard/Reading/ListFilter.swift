@@ -11,6 +11,7 @@ struct ListFilter: Sendable {
     let status: String
     let source: String
     private let needle: [UInt8]
+    private let tagNeedle: [UInt8]
 
     init(_ visit: Visit) {
         search = visit["q"]
@@ -18,6 +19,7 @@ struct ListFilter: Sendable {
         status = visit["status"]
         source = visit["source"]
         needle = search.utf8.map(Self.lower)
+        tagNeedle = tag.utf8.map(Self.lower)
     }
 
     var isEmpty: Bool { needle.isEmpty && tag.isEmpty && status.isEmpty && source.isEmpty }
@@ -39,8 +41,13 @@ struct ListFilter: Sendable {
             || identity.tags.contains(where: isIn)
     }
 
-    /// Whether a text has what is looked for, in any case of its letters from A to Z.
-    private func isIn(_ text: String) -> Bool {
+    /// Whether a tag contains the text in the tag field.
+    func suggests(tag: String) -> Bool { Self.contains(tag, tagNeedle) }
+
+    private func isIn(_ text: String) -> Bool { Self.contains(text, needle) }
+
+    /// Substring search that ignores ASCII case. The needle is in lower case.
+    private static func contains(_ text: String, _ needle: [UInt8]) -> Bool {
         let octets = text.utf8Span.span
         guard octets.count >= needle.count else { return false }
         for start in 0...(octets.count - needle.count) {

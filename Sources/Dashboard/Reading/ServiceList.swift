@@ -1,6 +1,13 @@
 import HTTPServer
 import RegistryStore
 
+/// How many of a service's instances are healthy. The raw value is the sort order.
+enum ServiceHealth: Int, Sendable {
+    case down, degraded, healthy
+
+    init(healthy count: Int, of total: Int) { self = count == total ? .healthy : count == 0 ? .down : .degraded }
+}
+
 /// A service, in a line.
 struct ServiceSummary: Sendable {
     /// Different tags and sources that a line has room for.
@@ -16,6 +23,8 @@ struct ServiceSummary: Sendable {
     /// Whether any of its instances is looked for.
     fileprivate(set) var isWanted = false
 
+    var health: ServiceHealth { ServiceHealth(healthy: up, of: instances) }
+
     init(_ namespace: Namespace, _ name: String) { (self.namespace, self.name) = (namespace, name) }
 
     fileprivate mutating func add(_ entry: Entry, _ identity: InstanceIdentity, from source: String) {
@@ -30,16 +39,13 @@ struct ServiceSummary: Sendable {
 
 /// All services that somebody may see, and what can be asked of them. O(instances).
 struct ServiceList: Sendable {
-    /// Words that a choice of a filter has room for.
-    private static let choicesMax = 100
-
     private(set) var wanted: [ServiceSummary] = []
     private(set) var services = 0
     private(set) var instances = 0
     private(set) var up = 0
-    private(set) var statuses: Set<String> = []
-    private(set) var sources: Set<String> = []
-    private(set) var tags: Set<String> = []
+    /// Services with no healthy instance.
+    private(set) var down = 0
+    private(set) var choices = FilterChoices()
 
     /// - Parameter namespaces: those of registrations.
     init(_ registry: Registry, _ namespaces: [Namespace], _ filter: ListFilter) async {
@@ -58,7 +64,7 @@ struct ServiceList: Sendable {
                 summary.add(entry, identity, from: source)
                 if !summary.isWanted { summary.isWanted = filter.matches(entry, identity) }
                 current = summary
-                note(entry, identity, source)
+                choices.add(entry, identity, from: source, filter)
             }
             if let current { add(current) }
         }
@@ -68,12 +74,21 @@ struct ServiceList: Sendable {
         services += 1
         instances += service.instances
         up += service.up
+        if service.health == .down { down += 1 }
         if service.isWanted { wanted.append(service) }
     }
 
-    private mutating func note(_ entry: Entry, _ identity: InstanceIdentity, _ source: String) {
-        if statuses.count < Self.choicesMax { statuses.insert(entry.shownStatus) }
-        if sources.count < Self.choicesMax { sources.insert(source) }
-        for tag in identity.tags where tags.count < Self.choicesMax { tags.insert(tag) }
+    /// The matching services on one page.
+    func rows(_ part: ListPart, _ order: ListOrder) -> [ServiceSummary] {
+        func key(_ service: ServiceSummary) -> ListOrder.Key {
+            switch order.field {
+            case .health: ListOrder.Key(number: service.health.rawValue)
+            case .instances: ListOrder.Key(number: service.instances)
+            case .source: ListOrder.Key(text: service.sources.sorted().joined(separator: ", "))
+            case .namespace: ListOrder.Key(text: service.namespace.tenant)
+            default: ListOrder.Key(text: service.name)
+            }
+        }
+        return order.page(part, of: wanted, name: { $0.name }, key: key)
     }
 }

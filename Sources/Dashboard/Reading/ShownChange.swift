@@ -51,7 +51,7 @@ struct ShownChange: Sendable {
     }
 
     private static let time = Column("Time", "time")
-    private static let kind = Column("What", "status")
+    private static let kind = Column("Event", "event")
     private static let service = Column("Service", "name")
     private static let instance = Column("Instance", "id")
     private static let endpoint = Column("Endpoint", "endpoint")
@@ -66,7 +66,8 @@ struct ShownChange: Sendable {
             html.add(.span, .class("status \(kind.sign)"), text: kind.rawValue)
             html.add(.span, .class("what")) { html in
                 html.add(.a, .href(serviceLink(visit)), text: identity.service)
-                html.text(" \(entry.shownEndpoint)")
+                html.text(" ")
+                html.add(.span, text: entry.shownEndpoint)
             }
         }
     }

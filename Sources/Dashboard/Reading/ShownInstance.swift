@@ -10,6 +10,14 @@ struct ShownInstance: Sendable {
         case runs(left: Int64, length: Int64)
         /// An instance that was taken out of service on purpose does not run out.
         case paused
+
+        init(_ info: LeaseInfo?) {
+            if let info, let left = info.remainingMilliseconds, !info.isSuspended {
+                self = .runs(left: max(left, 0), length: max(info.lengthMilliseconds, 1))
+            } else {
+                self = info == nil ? .none : .paused
+            }
+        }
     }
 
     let entry: Entry
@@ -34,16 +42,7 @@ struct ShownInstance: Sendable {
         guard let entry = registry.entry(namespace: namespace, id: id) else { return nil }
         self.entry = entry
         let info = entry.isFromCatalog ? nil : registry.leaseInfo(of: entry)
-        lease =
-            if let info {
-                if let left = info.remainingMilliseconds, !info.isSuspended {
-                    .runs(left: max(left, 0), length: max(info.lengthMilliseconds, 1))
-                } else {
-                    .paused
-                }
-            } else {
-                .none
-            }
+        lease = Lease(info)
         nodes = entry.catalogOrigin?.witnesses.joined(separator: ", ") ?? info?.home ?? ""
     }
 
@@ -84,11 +83,11 @@ struct ShownInstance: Sendable {
     /// Who has to be asked for changes that cannot be made here; nil when all can.
     var keeper: String? {
         if let catalog = entry.catalogOrigin {
-            return "It is as its source \(catalog.source) has it. Change it there."
+            return "This instance was discovered from \(catalog.source) and can only be changed there."
         }
         return switch entry.sourceName {
-        case "etcd": "An etcd client wrote it. It has no status, and can be deregistered here."
-        case "consul": "Its checks decide on its status. It can be deregistered here."
+        case "etcd": "An etcd client wrote this instance. You can deregister it here, but not set its status."
+        case "consul": "Consul health checks determine the status of this instance. You can deregister it here."
         default: nil
         }
     }
@@ -131,7 +130,7 @@ extension InnerCalls {
         do throws(JSONError) {
             return try JSONValue.parse(answer.bytes)
         } catch {
-            throw APIError(.internalServerError, "An answer of the API cannot be read", detail: "\(target): \(error)")
+            throw APIError(.internalServerError, "Cannot parse the API response", detail: "\(target): \(error)")
         }
     }
 }

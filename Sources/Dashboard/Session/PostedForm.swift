@@ -16,7 +16,7 @@ struct PostedForm: Sendable {
         fields = try Self.read(call)
         guard let mark = Cookies.value(Cookies.form, in: call), self[Self.markField] == mark else {
             throw Self.foreign.with(
-                detail: "the form is not of this browser, or from before its restart; send it again")
+                detail: "The form has expired or was opened in another browser. Reload it and try again.")
         }
     }
 
@@ -30,7 +30,7 @@ struct PostedForm: Sendable {
 
     static func read(_ call: HTTPCall) throws(APIError) -> [(name: String, value: String)] {
         guard let text = String(validating: call.body, as: UTF8.self), let fields = URLText.queryItems(text) else {
-            throw APIError(.badRequest, "The form cannot be read", detail: "body: \(URLText.fault)")
+            throw APIError(.badRequest, "Invalid form data", detail: "body: \(URLText.fault)")
         }
         return fields
     }
@@ -49,7 +49,7 @@ struct PostedForm: Sendable {
     }
 
     private static let foreign = APIError(
-        .forbidden, "This form was not sent by the dashboard", detail: "another site may have sent it")
+        .forbidden, "Form rejected", detail: "The form was not submitted from the dashboard.")
 
     /// A mark that nobody guesses.
     static func newMark() -> String {

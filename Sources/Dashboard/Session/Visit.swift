@@ -19,7 +19,7 @@ struct Visit: Sendable {
         sight = invocation.sight
         own = invocation.namespace
         guard let query = URLText.queryItems(call.query ?? "") else {
-            throw APIError(.badRequest, "This address cannot be read", detail: "query: \(URLText.fault)")
+            throw APIError(.badRequest, "Invalid URL", detail: "query: \(URLText.fault)")
         }
         self.query = query
         let known = Cookies.value(Cookies.form, in: call)

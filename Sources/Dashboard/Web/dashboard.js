@@ -58,7 +58,7 @@ async function renew() {
     tell("live", "Live");
   } catch {
     const time = new Date(Date.now() - (performance.now() - shownAt)).toLocaleTimeString();
-    tell("lost", `No connection · as of ${time}`);
+    tell("lost", `Disconnected · last updated ${time}`);
   }
   cost = Math.min(performance.now() - start, 2000);
   isAsking = false;
@@ -208,7 +208,7 @@ function themes() {
   const root = document.documentElement;
   const show = () => {
     button.textContent = names[root.dataset.theme ?? ""];
-    button.title = "Light or dark";
+    button.title = "Switch the colour theme";
   };
   button.hidden = false;
   show();

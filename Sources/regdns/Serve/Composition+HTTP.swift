@@ -46,7 +46,7 @@ extension Composition {
         catalogs?.addRoutes(to: &routes)
         ClusterDoor(control: control ?? NoCluster(), counters: counters).addRoutes(to: &routes)
         etcd.addRoutes(to: &routes, looksAtTokens: !settings.access.isOpen)
-        makeDashboard(registry, dns.view, rate, revisions, over: routes).addRoutes(to: &routes)
+        makeDashboard(registry, dns.view, rate, revisions, etcd.own.wide, over: routes).addRoutes(to: &routes)
         var rules = access.rules
         rules.initialLoad = guards.initialLoad
         let router = Router(
@@ -75,14 +75,15 @@ extension Composition {
     /// - Parameter routes: what the API answers.
     private func makeDashboard(
         _ registry: Registry, _ view: DNSView, _ rate: QueryRate, _ revisions: RevisionWatch,
-        over routes: RouteTable<HTTPServer.Operation>
+        _ wide: WideKeyspace?, over routes: RouteTable<HTTPServer.Operation>
     ) -> DashboardDoor {
         let answering = AnsweringNames(view)
         return DashboardDoor(
             registry: registry, api: InnerCalls(routes),
             manners: DashboardManners(looksAtTokens: !settings.access.isOpen),
             serviceNames: { answering.of(service: $0, in: $1) }, times: revisions.times,
-            traffic: { rate.history })
+            traffic: { rate.history },
+            externalKeys: { () async throws(APIError) -> Registry? in try await wide?.store().registry })
     }
 }
 

@@ -56,7 +56,7 @@ def a_lease_runs_out_and_the_row_goes(world):
     assert page.wait(bar), "the row does not appear"
     assert page.wait(bar + "?.value < 3000"), "the bar stands still"
     assert page.wait("!" + row(key)), "the row stays"
-    assert page.wait("document.querySelector('main').textContent.includes('No instance is registered')")
+    assert page.wait("document.querySelector('main').textContent.includes('no registered instances')")
     # Its end is told.
     page = world.page("/ui/changes")
     assert "expired" in page.run("document.querySelector('tbody tr').textContent")
@@ -150,7 +150,7 @@ def a_lost_connection_is_told_and_mended(world):
     page = world.page("/ui/")
     assert page.wait("document.getElementById('state').textContent === 'Live'")
     page.call("Network.emulateNetworkConditions", offline=True, latency=0, downloadThroughput=-1, uploadThroughput=-1)
-    assert page.wait("document.getElementById('state').textContent.startsWith('No connection')"), "it is not told"
+    assert page.wait("document.getElementById('state').textContent.startsWith('Disconnected')"), "it is not told"
     world.server.register("meanwhile")
     page.call("Network.emulateNetworkConditions", offline=False, latency=0, downloadThroughput=-1, uploadThroughput=-1)
     assert page.wait(row("default/meanwhile")), "what has happened meanwhile is not there"
@@ -196,14 +196,14 @@ def forms_work_by_script_and_keyboard(world):
     loads = page.loads
     page.press("Enter", text="\r")
     page.await_load(loads)
-    assert "It is registered." in page.run("document.querySelector('main').textContent")
+    assert "Instance registered." in page.run("document.querySelector('main').textContent")
     loads = page.loads
     page.run("document.querySelector('a.danger').click()")
     page.await_load(loads)
     loads = page.loads
     page.run("document.querySelector('button.danger').click()")
     page.await_load(loads)
-    assert "No instance is registered" in page.run("document.querySelector('main').textContent")
+    assert "no registered instances" in page.run("document.querySelector('main').textContent")
 
 
 @case
@@ -218,11 +218,11 @@ def forms_work_by_plain_http(world):
     mark = re.search(r'name="form" value="(\w+)"', ask("/ui/register")[1])[1]
     url, text = ask("/ui/register", {"form": mark, "service": "plain", "type": "tcp", "endpoint": "10.0.0.6:80",
                                      "status": "UP", "id": "plain1"})
-    assert url.endswith("/ui/instance?id=plain1&done=registered") and "It is registered." in text
+    assert url.endswith("/ui/instance?id=plain1&done=registered") and "Instance registered." in text
     for wish in ("OUT_OF_SERVICE", "UP"):
         assert wish in ask("/ui/change?id=plain1&to=" + wish)[1]
         assert wish in ask("/ui/change", {"form": mark, "id": "plain1", "to": wish})[1]
-    assert "No instance is registered" in ask("/ui/change", {"form": mark, "id": "plain1", "to": "gone"})[1]
+    assert "no registered instances" in ask("/ui/change", {"form": mark, "id": "plain1", "to": "gone"})[1]
     status, _, _ = world.server.ask("POST", "/ui/register", b"form=x&service=a", {
         "Content-Type": "application/x-www-form-urlencoded", "Origin": "http://elsewhere"})
     assert status == 403

@@ -1,0 +1,43 @@
+import HTTPServer
+import RegistryStore
+
+/// The read-only pages for keys and values. They do not refresh, so that a value stays still while it is being read.
+extension DashboardDoor {
+    /// The namespace's keys, and the error if those of the etcd cluster are unavailable.
+    private func tenantKeys(_ namespace: Namespace) async -> (keys: TenantKeys, error: APIError?) {
+        do throws(APIError) {
+            var external: Registry?
+            if namespace == .default { external = try await externalKeys() }
+            return (TenantKeys(registry, namespace, external: external), nil)
+        } catch {
+            return (TenantKeys(registry, namespace, external: nil), error)
+        }
+    }
+
+    func keys(_ visit: Visit) async -> HTTPAnswer {
+        let prefix = KeyText.unescape(visit.exact("prefix"))
+        let (keys, error) = await tenantKeys(visit.namespace)
+        let list = await KeyList(keys, prefix: prefix, page: visit.page)
+        let content = KeysPage(
+            visit: visit, prefix: prefix, keys: keys, list: list, namespaces: namespaceSuggestions(visit),
+            problem: error.map { "Keys outside the SkyDNS prefix are not listed. \($0.message): \($0.detail)" } ?? "")
+        return await page(visit, "Keys", .keys, isLive: false).answer { content.write(into: &$0) }
+    }
+
+    func key(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
+        let key = KeyText.unescape(visit.exact("key"))
+        let (keys, error) = await tenantKeys(visit.namespace)
+        let item = keys.item(key)
+        if item == nil, let error { throw error }
+        if let item, visit["download"] == "1" {
+            // Always an attachment, so that a browser never renders a value as a page of this origin.
+            var answer = HTTPAnswer(
+                status: .ok, headers: [.contentType: "application/octet-stream"], body: .bytes(item.value))
+            answer.headers[FieldName("Content-Disposition")] = #"attachment; filename="value""#
+            return answer
+        }
+        let content = KeyPage(visit: visit, key: key, item: item)
+        return await page(visit, KeyText.escape(key[...]), .keys, isLive: false)
+            .answer(item == nil ? .notFound : .ok) { content.write(into: &$0) }
+    }
+}

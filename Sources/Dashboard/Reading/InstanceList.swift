@@ -1,0 +1,35 @@
+import RegistryStore
+
+/// The instances of one service that match a filter. O(instances of the service).
+struct InstanceList: Sendable {
+    private(set) var matching: [Entry] = []
+    private(set) var total = 0
+    private(set) var healthy = 0
+    private(set) var choices = FilterChoices()
+
+    init(_ registry: Registry, _ namespace: Namespace, service: String, _ filter: ListFilter) async {
+        for entry in registry.instances(namespace: namespace, service: service) {
+            guard let identity = entry.identity else { continue }
+            total += 1
+            // Lets other requests run while a long list is read.
+            if total % 1_024 == 0 { await Task.yield() }
+            if entry.isUp { healthy += 1 }
+            if filter.matches(entry, identity) { matching.append(entry) }
+            choices.add(entry, identity, from: entry.sourceName, filter)
+        }
+    }
+
+    /// The instance IDs on one page.
+    func ids(_ part: ListPart, _ order: ListOrder) -> [String] {
+        func id(_ entry: Entry) -> String { entry.identity?.id ?? "" }
+        func key(_ entry: Entry) -> ListOrder.Key {
+            switch order.field {
+            case .endpoint: ListOrder.Key(text: ListOrder.paddingNumbers(in: entry.shownEndpoint))
+            case .status: ListOrder.Key(number: entry.isUp ? 1 : 0, text: entry.shownStatus)
+            case .source: ListOrder.Key(text: entry.sourceName)
+            default: ListOrder.Key(text: id(entry))
+            }
+        }
+        return order.page(part, of: matching, name: id, key: key).map(id)
+    }
+}

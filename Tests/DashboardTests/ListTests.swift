@@ -1,0 +1,83 @@
+import HTTPServer
+import Testing
+
+@testable import Dashboard
+
+@Suite("Sorting, filtering and paging in the dashboard")
+struct ListTests {
+    private static let starting = #","status":"STARTING""#
+
+    @Test(
+        "Services sort by health and then by name in any case, or by the chosen column",
+        arguments: [
+            ("", "zebra mixed apple Banana cherry"), ("sort=unknown", "zebra mixed apple Banana cherry"),
+            ("sort=health&order=desc", "apple Banana cherry mixed zebra"),
+            ("sort=name", "apple Banana cherry mixed zebra"),
+            ("sort=name&order=desc", "zebra mixed cherry Banana apple"),
+            ("sort=instances&order=desc", "mixed apple Banana cherry zebra"),
+        ])
+    func serviceOrder(query: String, expected: String) async throws {
+        let bench = try Bench()
+        for name in ["cherry", "Banana", "apple", "mixed"] { try await bench.register(name) }
+        for name in ["mixed", "zebra"] { try await bench.register(name, "10.0.0.2:80", Self.starting) }
+        let page = await bench.ask("/ui/?" + query)
+        #expect(page.rows == expected.split(separator: " ").map { "default/\($0)" })
+        #expect(page.text.contains(#"data-key="default/zebra" class="outage""#))
+        #expect(page.text.ranges(of: "No healthy instances").count == 1)
+        #expect(page.text.contains(">5 services<") && page.text.contains(">1 down<"))
+    }
+
+    @Test(
+        "Instances sort by ID in any case, by endpoint numerically, and unhealthy first by status",
+        arguments: [("", "a B c"), ("order=desc", "c B a"), ("sort=endpoint", "c a B"), ("sort=status", "B a c")])
+    func instanceOrder(query: String, expected: String) async throws {
+        let bench = try Bench()
+        try await bench.register("web", "10.0.0.9:443", #","instance_id":"a""#)
+        try await bench.register("web", "10.0.0.10:80", #","instance_id":"B""# + Self.starting)
+        try await bench.register("web", "10.0.0.9:80", #","instance_id":"c""#)
+        #expect(await bench.ask("/ui/service?name=web&" + query).rows.joined(separator: " ") == expected)
+    }
+
+    @Test("Heading and page links keep the namespace, the filter and the order")
+    func links() async throws {
+        let bench = try Bench(hasTenants: true)
+        for number in 100..<510 { try await bench.register("s\(number)", token: "team") }
+        let text = await bench.ask("/ui/?ns=team&q=s&sort=name", token: "operator").text
+        #expect(text.contains(#"aria-sort="ascending"><a href="/ui/?ns=team&amp;q=s&amp;sort=name&amp;order=desc""#))
+        #expect(text.contains(#"href="/ui/?ns=team&amp;q=s&amp;sort=name&amp;page=5""#))
+        #expect(text.contains(#"name="sort" value="name"><input type="number" name="page" min="1" max="5""#))
+        #expect(text.contains("410 of 410 services"))
+    }
+
+    @Test(
+        "The first, last and nearby pages have links",
+        arguments: [(1, [1, 2, 3, 10]), (6, [1, 4, 5, 6, 7, 8, 10]), (99, [1, 8, 9, 10])])
+    func linkedPages(page: Int, expected: [Int]) {
+        #expect(ListPart(1_000, page: page).linkedPages == expected)
+    }
+
+    @Test("Any tag can be found and used, however many there are", arguments: ["/ui/?", "/ui/service?name=web&"])
+    func manyTags(list: String) async throws {
+        let bench = try Bench()
+        for number in 100..<250 {
+            try await bench.register(
+                "web", "10.0.0.\(number):80", #","instance_id":"\#(number)","tags":["t\#(number)"]"#)
+        }
+        #expect(await bench.ask(list).text.ranges(of: #"<option value="t"#).count == FilterChoices.limit)
+        let typing = await bench.ask(list + "tag=T24")
+        #expect(typing.text.contains(#"<option value="t249">"#) && typing.text.contains("Clear the filters"))
+        #expect(await bench.ask(list + "tag=t249").rows.count == 1)
+    }
+
+    @Test("An empty registry shows how to register a service")
+    func emptyState() async throws {
+        let text = try await Bench().ask("/ui/").text
+        #expect(text.contains("No services yet") && text.contains("--server http://regdns:8080<"))
+        #expect(try await Bench(hasTenants: true).ask("/ui/", token: "team").text.contains("--token TOKEN"))
+    }
+
+    @Test("Counts have thousands separators", arguments: [(0, "0 keys"), (1, "1 key"), (1_002_030, "1,002,030 keys")])
+    func counts(count: Int, expected: String) {
+        #expect(counted(count, "key") == expected)
+    }
+}
