@@ -66,7 +66,7 @@ package struct TargetAddress: Hashable, Sendable {
             guard !domain.isEmpty, !domain.contains("/") else {
                 throw Problem(
                     why: "has no valid domain",
-                    remedy: "put the SkyDNS domain in the path, as in skydns2:///skydns.local")
+                    remedy: "use the SkyDNS domain as the path, as in skydns2:///skydns.local")
             }
             self.init(origin, .skyDNS(domain: domain), isNamed ? nil : Self.etcd.setting)
         case "regdns":

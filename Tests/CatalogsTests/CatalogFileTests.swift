@@ -22,7 +22,7 @@ struct CatalogFileTests {
             #expect(registration?.priority == 5 && registration?.weight == 9000)
         }
         let fault = #expect(throws: CatalogFile.Fault.self) { try parse(entry + "65536}", .yaml) }
-        #expect(fault?.reason == "weight: expected a whole number from 0 to 65535, got 65536")
+        #expect(fault?.reason == "weight: expected an integer from 0 to 65535, got 65536")
     }
 
     /// The ids are those of Amalgam8's registry: SHA-256 over service, type and value.
@@ -63,6 +63,50 @@ struct CatalogFileTests {
         #expect(file.omissions.isEmpty)
     }
 
+    @Test("An entry inherits the fields of a merge key")
+    func mergeKey() throws {
+        let text = """
+            retired: &retired {status: OUT_OF_SERVICE, tags: [old]}
+            instances: [{<<: *retired, service_name: db, endpoint: {value: "b:1"}, tags: [own]}]
+            """
+        let file = try parse(text, .yaml)
+        let instance = try #require(file.items.first?.registration.instance)
+        #expect(instance.status == "OUT_OF_SERVICE" && instance.tags == ["own", "filesystem"])
+        #expect(file.ignoredFields.isEmpty)
+    }
+
+    @Test(arguments: [("TCP", "tcp"), ("Udp", "udp"), ("HTTP", "http"), ("HTTPS", "https"), ("IPP", "IPP")])
+    func endpointTypeCase(_ written: String, _ expected: String) throws {
+        let file = try parse("Instances: [{service_name: a, endpoint: {type: \(written), value: 'b:1'}}]", .yaml)
+        #expect(file.items.first?.registration.instance?.endpointType == expected)
+    }
+
+    @Test("Unknown and duplicate fields are reported once per file")
+    func ignoredFields() throws {
+        let file = try parse(
+            """
+            {"version": 1, "instances": [
+            {"service_name": "a", "endpoint": {"value": "b", "port": 1}, "tag": "x", "Status": "UP"},
+            {"service_name": "a", "endpoint": {"value": "c"}, "tag": "x", "status": "UP", "status": "DOWN"}]}
+            """)
+        #expect(
+            file.ignoredFields.map { "\($0.place) \($0.prefix)\($0.name) \($0.occurrences)" } == [
+                "1:12 version 1", "2:1 tag 2", "2:1 endpoint.port 1", "3:1 status 1",
+            ])
+        #expect(file.ignoredFields.last?.reason == .duplicate)
+    }
+
+    @Test("Invalid UTF-8 is accepted in a comment and rejected in a value")
+    func invalidUTF8() throws {
+        func parse(_ before: String, _ after: String) throws -> CatalogFile {
+            try CatalogFile(parsing: Array(before.utf8) + [0xe9] + after.utf8, namespace: .default, format: .yaml)
+        }
+        #expect(try parse("# caf", "\ninstances: [{service_name: a, endpoint: {value: b}}]").items.count == 1)
+        #expect(throws: CatalogFile.Fault(place: "1:13", reason: "the entry is not valid UTF-8")) {
+            try parse("instances: [{service_name: caf", ", endpoint: {value: b}}]")
+        }
+    }
+
     @Test("Texts of YAML need no quotes, whatever they look like")
     func yamlTexts() throws {
         let text = "instances: [{service_name: 007, endpoint: {type: user, value: 80}, tags: [1.10, true, yes]}]"
@@ -73,22 +117,22 @@ struct CatalogFileTests {
 
     @Test(arguments: [
         ("", CatalogFile.Format.json, "1:1 expected an object"),
-        ("{\"instances\": [\n {\"service_name\": \"a\",}]}", .json, "2:23 expected a member's name"),
+        ("{\"instances\": [\n {\"service_name\": \"a\",}]}", .json, "2:23 expected a field name"),
         ("{\"instances\": [{}, \n  {}", .json, "2:5 expected ',' or ']'"),
-        ("{\"instances\": []} x", .json, "1:19 expected the end of the text"),
-        ("{\"services\": []}", .json, "- has no \"instances\", expected {\"instances\": [ … ]}"),
+        ("{\"instances\": []} x", .json, "1:19 expected the end of the input"),
+        ("{\"services\": []}", .json, "- missing field \"instances\", expected {\"instances\": [ … ]}"),
         ("{\"instances\": {}}", .json, "1:15 expected an array"),
         (
             "{\"instances\": [\n  {\"service_name\": 5}]}", .json,
-            "2:3 service_name: expected a text, got 5"
+            "2:3 service_name: expected a string, got 5"
         ),
         (
             "{\"instances\": [{\"service_name\": \"a\", \"endpoint\": \"b:1\"}]}", .json,
-            "1:16 endpoint: expected type and value, got \"b:1\""
+            "1:16 endpoint: expected an object with type and value, got \"b:1\""
         ),
-        ("", .yaml, "- has no \"instances\", expected \"instances:\" and a list"),
+        ("", .yaml, "- missing field \"instances\", expected \"instances:\" followed by a list"),
         ("instances: 5", .yaml, "1:12 instances: expected a list"),
-        ("instances:\n- service_name: a\n  tags: b", .yaml, "2:3 tags: expected a list of texts, got \"b\""),
+        ("instances:\n- service_name: a\n  tags: b", .yaml, "2:3 tags: expected a list of strings, got \"b\""),
     ])
     func brokenFiles(_ text: String, _ format: CatalogFile.Format, _ expected: String) {
         #expect {
@@ -102,10 +146,10 @@ struct CatalogFileTests {
 
     /// The original's process ended with such an entry.
     @Test(arguments: [
-        (#"{"service_name": "a"}"#, "a has no endpoint.value, and is left out"),
-        (#"{"service_name": "a", "endpoint": null}"#, "a has no endpoint.value, and is left out"),
-        (#"{"service_name": "a", "endpoint": {"type": "tcp"}}"#, "a has no endpoint.value, and is left out"),
-        (#"{"endpoint": {"type": "tcp", "value": "b:1"}}"#, "the entry has no service_name, and is left out"),
+        (#"{"service_name": "a"}"#, "skipped a because it has no endpoint.value"),
+        (#"{"service_name": "a", "endpoint": null}"#, "skipped a because it has no endpoint.value"),
+        (#"{"service_name": "a", "endpoint": {"type": "tcp"}}"#, "skipped a because it has no endpoint.value"),
+        (#"{"endpoint": {"type": "tcp", "value": "b:1"}}"#, "skipped an entry that has no service_name"),
     ])
     func omissions(_ entry: String, _ reason: String) throws {
         let good = #"{"service_name": "b", "endpoint": {"type": "tcp", "value": "b:1"}}"#
@@ -115,7 +159,7 @@ struct CatalogFileTests {
     }
 
     @Test(arguments: [
-        ("default.json", "default"), ("default.conf", "default"), ("a.b.yaml", "a.b"), ("x.yml", "x"),
+        ("default.json", "default"), ("default.conf", "default"), ("a.b.yaml", "a.b"), ("x.yml", "x"), ("x.YAML", "x"),
         ("default.json~", nil), (".default.json.swp", nil), ("#default.json#", nil), (".json", nil), ("json", nil),
         ("README.md", nil), ("..data", nil), ("4913", nil), ("default.json.bak", nil), ("a\u{7}.json", nil),
     ])

@@ -167,7 +167,7 @@ struct ContainerTests {
         let check = read(try container(environment: #"["SERVICE_CHECK_SCRIPT=true"]"#))
         #expect(
             check.complaints == [
-                "h:c1:80: its check SERVICE_CHECK_SCRIPT is not run, for it is a program; use a HEALTHCHECK"
+                "h:c1:80: SERVICE_CHECK_SCRIPT is ignored because regdns does not run commands; use a HEALTHCHECK"
             ])
         let other = read(try container(network: "front"))
         #expect(other.items.map { $0.registration.instance?.endpoint } == ["172.18.0.2:8000"])

@@ -221,7 +221,7 @@ struct FollowerTests {
             session.tell(.all(["x": ["s/1", "s/2:\(long)", "s/3"]]))
             try await bench.has(["s/1", "s/2", "s/3"])
             try await bench.until { !follower.account.complaints.isEmpty }
-            let start = "s/2 is not registered: registration_bytes"
+            let start = "failed to register s/2: registration_bytes"
             #expect(follower.account.complaints.allSatisfy { $0.hasPrefix(start) })
             session.tell(.all(["x": ["s/1", "s/3"]]))
             try await bench.has(["s/1", "s/3"])

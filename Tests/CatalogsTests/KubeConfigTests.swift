@@ -6,12 +6,18 @@ struct KubeConfigTests {
     @Test(
         "A kubeconfig says what is wrong with it, and where",
         arguments: [
-            ("{}", nil, "names no current-context"),
-            ("current-context: c", nil, "has no context of the name c"),
-            ("a: [", "2:1", "is no YAML"),
-            (config("server: https://k, insecure-skip-tls-verify: true", "token: t"), "3:77", "nobody verifies"),
+            ("{}", nil, "current-context is not set"),
+            ("current-context: c", nil, "context c is not defined"),
+            ("a: [", "2:1", "is not valid YAML"),
+            (
+                config("server: https://k, insecure-skip-tls-verify: true", "token: t"), "3:77",
+                "insecure-skip-tls-verify is not supported"
+            ),
             (config("tls-server-name: k", "token: t"), "3:31", "has no server"),
-            (config("server: https://k", "exec: {command: aws}"), "4:32", "logs in by exec"),
+            (config("server: https://k", "exec: {command: aws}"), "4:32", "logs in with exec"),
+            (config("server: https://k, proxy-url: http://p", "token: t"), "3:62", "proxy-url is not supported"),
+            (config("server: https://k", "as-groups: [a]"), "4:25", "require 'as' to be set"),
+            (config("server: https://k", "as: a, as-groups: b"), "4:44", "as-groups: expected a list of strings"),
         ])
     func kubeconfig(_ text: String, _ place: String?, _ reason: String) {
         let fault = #expect(throws: KubeConfig.Fault.self) { try KubeConfig(parsing: Array(text.utf8)) }

@@ -198,11 +198,12 @@ struct SSDPTests {
     @Test(
         "A list is refused with its reason",
         arguments: [
-            ("{", "is no JSON"), ("{}", "has no \"ssdp\""), (#"{"ssdp":{"tags":{"A":"u"}}}"#, "has no list of URNs"),
-            (#"{"ssdp":{"tags":{"A":[1]}}}"#, "has a URN that is no text"),
-            (#"{"ssdp":{"tags":{"A":["u"],"B":["u"]}}}"#, "has u for two tags, A and B"),
-            (#"{"ssdp":{"tags":{"A B":["u"]}}}"#, "has the tag \"A B\""),
-            (#"{"ssdp":{"tags":{"A":[""]}}}"#, "has the URN \"\""),
+            ("{", "is not valid JSON (at 1:2"), ("{}", "is missing \"ssdp\""),
+            (#"{"ssdp":{"tags":{"A":"u"}}}"#, "does not have a list of URNs"),
+            (#"{"ssdp":{"tags":{"A":[1]}}}"#, "has a URN that is not a string"),
+            (#"{"ssdp":{"tags":{"A":["u"],"B":["u"]}}}"#, "lists u under two tags, A and B"),
+            (#"{"ssdp":{"tags":{"A B":["u"]}}}"#, "has the invalid tag \"A B\""),
+            (#"{"ssdp":{"tags":{"A":[""]}}}"#, "has the invalid URN \"\""),
         ])
     func refusal(text: String, reason: String) {
         do throws(SSDPNames.Fault) {

@@ -47,17 +47,17 @@ struct TagTemplateTests {
     @Test(
         "What is not covered is refused as they are read",
         arguments: [
-            ("{{", "has {{ without }}"), ("{{.Name", "has {{ without }}"), ("{{}}", "has 0 values where"),
-            ("{{if .Name}}a{{end}}", "has if, which is none of the functions that are known here: strSlice"),
-            (#"{{httpGet "http://x"}}"#, "asks for httpGet, and a template asks nobody here"),
-            ("{{$x}}", "has $x, which is not understood here"), ("{{.Name .ID}}", "has 2 values where one is expected"),
-            ("{{toUpper}}", "gives toUpper 0 arguments, and it takes 1"),
+            ("{{", "has an unclosed {{"), ("{{.Name", "has an unclosed {{"), ("{{}}", "has 0 values where"),
+            ("{{if .Name}}a{{end}}", "uses the unknown function if (supported: strSlice"),
+            (#"{{httpGet "http://x"}}"#, "uses httpGet, which is not supported"),
+            ("{{$x}}", "has the unsupported syntax $x"), ("{{.Name .ID}}", "has 2 values where one is expected"),
+            ("{{toUpper}}", "calls toUpper with 0 arguments instead of 1"),
             ("{{.Name | .ID}}", "has 2 values where one is expected"),
-            ("{{toUpper toLower .ID}}", "has toLower where a value is expected; write it in parentheses"),
-            ("{{(.Name}}", "has a parenthesis without the other one"), ("{{.Name)}}", "has a parenthesis without"),
-            ("{{.Config..Env}}", "has .Config..Env, which is no path"), (#"{{"a}}"#, "has a text without its end"),
-            ("{{`a}}", "has a text without its end"), ("{{}", "has } where a value is expected"),
-            ("{{" + String(repeating: "(", count: 99), "has too many parentheses"),
+            ("{{toUpper toLower .ID}}", "uses toLower as an argument without parentheses"),
+            ("{{(.Name}}", "has unbalanced parentheses"), ("{{.Name)}}", "has unbalanced parentheses"),
+            ("{{.Config..Env}}", "has the invalid field path .Config..Env"), (#"{{"a}}"#, "has an unterminated string"),
+            ("{{`a}}", "has an unterminated string"), ("{{}", "has } where a value is expected"),
+            ("{{" + String(repeating: "(", count: 99), "has too many nested parentheses"),
         ])
     func refused(_ template: String, _ why: String) {
         let problem = #expect(throws: TagTemplate.Problem.self) { try TagTemplate(template) }
@@ -67,13 +67,15 @@ struct TagTemplateTests {
     @Test(
         "What a container does not have is told of",
         arguments: [
-            ("{{.Foo}}", "has no .Foo"), ("{{.Config.Foo.Bar}}", "has no .Config.Foo"),
-            ("{{sIndex 0 .Config.Cmd}}", "gives sIndex an empty"), ("{{sIndex 0 .Name}}", "gives sIndex some"),
-            ("{{toUpper .Config}}", "gives toUpper something that is no text"),
-            ("{{strSlice .ID -1}}", "gives strSlice a place before the text"),
-            (#"{{matchAllElements "(" .Config.Env}}"#, "gives matchAllElements no regular expression"),
-            (#"{{jsonParse .Name "a"}}"#, "gives jsonParse no JSON"),
-            (#"{{sIndex "a" .Config.Env}}"#, "gives sIndex no whole number"),
+            ("{{.Foo}}", "refers to the unknown field .Foo"),
+            ("{{.Config.Foo.Bar}}", "refers to the unknown field .Config.Foo"),
+            ("{{sIndex 0 .Config.Cmd}}", "calls sIndex with an empty"),
+            ("{{sIndex 0 .Name}}", "calls sIndex with a value that is not a list"),
+            ("{{toUpper .Config}}", "calls toUpper with a value that is not a string"),
+            ("{{strSlice .ID -1}}", "calls strSlice with a negative index"),
+            (#"{{matchAllElements "(" .Config.Env}}"#, "calls matchAllElements with an invalid regular expression"),
+            (#"{{jsonParse .Name "a"}}"#, "calls jsonParse with invalid JSON"),
+            (#"{{sIndex "a" .Config.Env}}"#, "calls sIndex with a value that is not an integer"),
         ])
     func missing(_ template: String, _ why: String) {
         let problem = #expect(throws: TagTemplate.Problem.self) { try text(template) }

@@ -73,23 +73,24 @@ import Testing
         (
             head + "ns1.host.test. A 192.0.2.9\n AAAA ::1\nhost.test. CNAME a\n A 192.0.2.1\nb A 192.0.2.2\n",
             ["b 60 A 192.0.2.2"],
-            "5: owner: \"ns1.host.test.\": expected a name in the zone t.test.; its records are left out"
+            "5: owner: \"ns1.host.test.\": expected a name in the zone t.test.; skipping its records"
         ),
         (
             head + "b A 192.0.2.2\n@ 5 IN SOA NS1 h 1 2 3 4 5\n", ["b 60 A 192.0.2.2"],
-            "6: type: \"SOA\": expected one SOA record in a zone; this one is the same"
+            "6: type: \"SOA\": expected only one SOA record; skipping the identical copy"
         ),
         (
             head + "other. SOA a b 1 2 3 4 5\n", [],
-            "5: owner: \"other.\": expected a name in the zone t.test.; its records are left out"
+            "5: owner: \"other.\": expected a name in the zone t.test.; skipping its records"
         ),
         (
             head + "b 3000000000 A 192.0.2.2\n", ["b 0 A 192.0.2.2"],
-            "5: TTL: \"3000000000\": expected seconds up to 2147483647, or a time such as 1h30m; 0 is used"
+            "5: TTL: \"3000000000\": expected at most 2147483647 seconds, as a number or a duration such as 1h30m; "
+                + "using 0"
         ),
         (
             head + "d DNAME a\nd DNAME b\n", ["d 60 DNAME a"],
-            "5: type: \"DNAME\": expected one DNAME record at d.t.test.; the first is used"
+            "5: type: \"DNAME\": expected only one DNAME record at d.t.test.; using the first"
         ),
         ("\u{feff}" + head + "b A 192.0.2.2\n", ["b 60 A 192.0.2.2"], nil),
         (head.replacing("\n", with: "\r") + "b A 192.0.2.2\r", ["b 60 A 192.0.2.2"], nil),
@@ -108,12 +109,15 @@ import Testing
     static let problems: [(text: String, message: String)] = [
         (
             "$INCLUDE none.inc",
-            "t.test.zone:5: $INCLUDE: \"zones/none.inc\": expected a file that can be read; this one does not exist"
+            "t.test.zone:5: $INCLUDE: \"zones/none.inc\": expected a readable file, but it does not exist"
         ),
-        ("$INCLUDE", "t.test.zone:5: $INCLUDE: \"$INCLUDE\": expected a file, and perhaps a domain name"),
-        ("$INCLUDE self.inc", "self.inc:2: $INCLUDE: \"self.inc\": expected at most 16 files within each other"),
+        ("$INCLUDE", "t.test.zone:5: $INCLUDE: \"$INCLUDE\": expected a file name and an optional origin"),
+        ("$INCLUDE self.inc", "self.inc:2: $INCLUDE: \"self.inc\": expected at most 16 levels of nested includes"),
         ("$INCLUDE bad.inc", "bad.inc:2: A data: \"x\": expected an IPv4 address"),
-        ("a CNAME b\n$INCLUDE a.inc", "a.inc:2: type: \"A\": expected no other data beside the CNAME of a.t.test."),
+        (
+            "a CNAME b\n$INCLUDE a.inc",
+            "a.inc:2: type: \"A\": expected no other records at a.t.test., which has a CNAME"
+        ),
         ("$GENERATE 3-1 a$ A 10.0.0.$", "t.test.zone:5: $GENERATE: \"3-1\": expected a range such as 1-254 or 0-10/2"),
         (
             "$GENERATE 1-2/0 a$ A 10.0.0.$",
@@ -121,7 +125,7 @@ import Testing
         ),
         (
             "$GENERATE 0-2147483647 a$ A 10.0.0.1",
-            "t.test.zone:5: $GENERATE: \"0-2147483647\": expected at most 4000000 records in a file"
+            "t.test.zone:5: $GENERATE: \"0-2147483647\": expected at most 4000000 records in a zone"
         ),
         (
             "$GENERATE 1-2 a${0,2,z} A 10.0.0.1",
@@ -131,11 +135,11 @@ import Testing
         ("$GENERATE 255-256 a$ A 10.0.0.$", "t.test.zone:5: A data: \"10.0.0.256\": expected an IPv4 address"),
         (
             "$GENERATE 1-2 a$ MX 10 b$",
-            "t.test.zone:5: $GENERATE: \"b$\": expected the data as one item, in quotes if it has blanks"
+            "t.test.zone:5: $GENERATE: \"b$\": expected the data as one token, quoted if it contains spaces"
         ),
         (
             "$GENERATE 1-2 a${2147483647} A 10.0.0.1",
-            "t.test.zone:5: $GENERATE: \"1\": expected a number of up to 31 bits when the offset is added"
+            "t.test.zone:5: $GENERATE: \"1\": expected a number that fits in 31 bits after adding the offset"
         ),
     ]
 

@@ -73,7 +73,7 @@ import Testing
         #expect(zone.rrsets.last?.ttl == 50 && zone.rrsets.last?.rdata.count == 3)
         #expect(
             zone.warnings.map(\.description) == [
-                "zones/example.test.zone:5: TTL: \"a.example.test. A\": expected one TTL per RRset; 50 is used"
+                "zones/example.test.zone:5: TTL: \"a.example.test. A\": expected one TTL per RRset; using 50"
             ])
     }
 
@@ -100,36 +100,39 @@ import Testing
     }
 
     static let problems: [(text: String, message: String)] = [
-        ("", "1: file: \"\": expected an SOA record: a zone begins with one"),
-        ("a 60 A 192.0.2.1", "1: file: \"\": expected an SOA record: a zone begins with one"),
+        ("", "1: SOA record: \"\": expected an SOA record at the start of the zone"),
+        ("a 60 A 192.0.2.1", "1: SOA record: \"\": expected an SOA record at the start of the zone"),
         (head + "a A 192.0.2.256", "5: A data: \"192.0.2.256\": expected an IPv4 address"),
-        (head + "\n\na ( A\n 192.0.2.1 5 )", "7: A data: \"5\": expected nothing more"),
+        (head + "\n\na ( A\n 192.0.2.1 5 )", "7: A data: \"5\": expected the end of the record"),
         (head + "a B 1", "5: type: \"B\": expected a record type, a TTL or class IN"),
         (head + "a", "5: type: \"\": expected a record type"),
         (head + "a CH TXT x", "5: class: \"CH\": expected IN"),
-        (head + "a 1x A 192.0.2.1", "5: TTL: \"1x\": expected seconds up to 2147483647, or a time such as 1h30m"),
+        (
+            head + "a 1x A 192.0.2.1",
+            "5: TTL: \"1x\": expected at most 2147483647 seconds, as a number or a duration such as 1h30m"
+        ),
         (
             head + "a 4294967296 A 192.0.2.1",
-            "5: TTL: \"4294967296\": expected seconds up to 2147483647, or a time such as 1h30m"
+            "5: TTL: \"4294967296\": expected at most 2147483647 seconds, as a number or a duration such as 1h30m"
         ),
-        (head + "a..b A 192.0.2.1", "5: owner: \"a..b\": expected a domain name (empty label at octet 2)"),
-        (head + "a AXFR x", "5: type: \"AXFR\": expected a type that zones hold"),
-        (head + "a TYPE41 \\# 0", "5: type: \"TYPE41\": expected a type that zones hold"),
-        (head + "@ SOA a b 1 2 3 4 5", "5: type: \"SOA\": expected one SOA record in a zone"),
-        (head + "@ SOA a b 1 2 3 4", "5: SOA data: \"\": expected a time such as 3600 or 1h"),
+        (head + "a..b A 192.0.2.1", "5: owner: \"a..b\": expected a domain name (empty label at byte 2)"),
+        (head + "a AXFR x", "5: type: \"AXFR\": expected a record type, not a query type or meta type"),
+        (head + "a TYPE41 \\# 0", "5: type: \"TYPE41\": expected a record type, not a query type or meta type"),
+        (head + "@ SOA a b 1 2 3 4 5", "5: type: \"SOA\": expected only one SOA record per zone"),
+        (head + "@ SOA a b 1 2 3 4", "5: SOA data: \"\": expected a duration such as 3600 or 1h"),
         (
             head + "a CNAME b\nc A 192.0.2.1\na A 192.0.2.1",
-            "7: type: \"A\": expected no other data beside the CNAME of a.example.test."
+            "7: type: \"A\": expected no other records at a.example.test., which has a CNAME"
         ),
-        (head + "a CNAME b\na CNAME c", "5: type: \"CNAME\": expected one CNAME record at a.example.test."),
-        (head + "@ CNAME b", "5: type: \"CNAME\": expected no CNAME at the zone's apex"),
+        (head + "a CNAME b\na CNAME c", "5: type: \"CNAME\": expected only one CNAME record at a.example.test."),
+        (head + "@ CNAME b", "5: type: \"CNAME\": expected no CNAME at the zone apex"),
         (head + "a TXT \"x", "5: entry: \"\"\": expected a closing quote on the same line"),
-        (head + "a TXT ( x\ny", "5: entry: \"(\": expected parentheses in pairs"),
-        (head + "a TXT x )", "5: entry: \"(\": expected parentheses in pairs"),
-        (" A 192.0.2.1", "1: owner: \"\": expected a name: no entry comes before this one"),
-        ("a A 192.0.2.1", "1: TTL: \"\": expected a TTL here, or a $TTL before"),
-        ("$FOO", "1: control entry: \"$FOO\": expected $ORIGIN, $TTL, $INCLUDE or $GENERATE"),
-        ("$TTL x", "1: $TTL: \"x\": expected seconds up to 2147483647, or a time such as 1h30m"),
+        (head + "a TXT ( x\ny", "5: entry: \"(\": expected balanced parentheses"),
+        (head + "a TXT x )", "5: entry: \"(\": expected balanced parentheses"),
+        (" A 192.0.2.1", "1: owner: \"\": expected a name (the first record must not be indented)"),
+        ("a A 192.0.2.1", "1: TTL: \"\": expected a TTL on the record or an earlier $TTL"),
+        ("$FOO", "1: directive: \"$FOO\": expected $ORIGIN, $TTL, $INCLUDE or $GENERATE"),
+        ("$TTL x", "1: $TTL: \"x\": expected at most 2147483647 seconds, as a number or a duration such as 1h30m"),
         ("$ORIGIN", "1: $ORIGIN: \"$ORIGIN\": expected one domain name"),
     ]
 
@@ -137,6 +140,36 @@ import Testing
     func problemsNameThePlace(text: String, message: String) {
         let error = #expect(throws: ZoneFileProblem.self) { try Self.parse(text) }
         #expect(error?.description == "zones/example.test.zone:" + message)
+    }
+
+    @Test(
+        "An apex without its trailing dot is an error, and the intended zone is still known",
+        arguments: [
+            ("$ORIGIN example.test\n@", "$ORIGIN", "example.test."),
+            ("$ORIGIN other.test\n@", "$ORIGIN", "other.test."),
+            ("$ORIGIN example.test\nexample.test.", "$ORIGIN", "example.test."),
+            ("Example.Test", "SOA owner", "example.test."),
+            ("$ORIGIN other.test.\nother.test", "SOA owner", "other.test."),
+        ])
+    func missingTrailingDot(start: String, field: String, intended: String) throws {
+        let text = start + " 60 SOA ns1 host 1 2 3 4 5\n NS ns1\n"
+        let error = #expect(throws: ZoneFileProblem.self) { try Self.parse(text) }
+        #expect(error?.field == field && error?.expected.contains("trailing dot") == true)
+        #expect(try ZoneFileParser.apex(Array(text.utf8), origin: OwnerName("example.test")) == OwnerName(intended))
+    }
+
+    @Test(
+        "Relative names that may be intended still load",
+        arguments: [
+            ("$ORIGIN .\nother.test", "", "other.test.", 0),
+            ("$ORIGIN test.\nother", "", "other.test.", 0),
+            ("@", "$ORIGIN a.b\nwww A 192.0.2.1", "example.test.", 0),
+            ("$ORIGIN sub\n@", "", "sub.example.test.", 1),
+            ("@", "www.example.test A 192.0.2.1", "example.test.", 1),
+        ])
+    func relativeNames(start: String, rest: String, apex: String, warnings: Int) throws {
+        let zone = try Self.parse(start + " 60 SOA ns1 host 1 2 3 4 5\n NS ns1\n" + rest)
+        #expect(zone.origin.description == apex && zone.warnings.count == warnings)
     }
 
     @Test func noFileEverTraps() throws {

@@ -204,19 +204,19 @@ import Testing
         ("LOC", "90 0 0.001 N 0 E 0", "LOC data: \"N\": expected degrees up to 90, minutes, seconds, and N or S"),
         ("LOC", "1 2 3 4 N 0 E 0", "LOC data: \"4\": expected degrees up to 90, minutes, seconds, and N or S"),
         ("LOC", "1 N 0 E -100001", "LOC data: \"-100001\": expected an altitude such as -24m"),
-        ("EUI48", "00-00-5e-00-53", "EUI48 data: \"00-00-5e-00-53\": expected six octets such as 00-00-5e-00-53-2a"),
+        ("EUI48", "00-00-5e-00-53", "EUI48 data: \"00-00-5e-00-53\": expected six bytes such as 00-00-5e-00-53-2a"),
         (
             "APL", "1:192.0.2.0/33",
             "APL data: \"1:192.0.2.0/33\": expected a prefix such as 1:192.0.2.0/24 or !2:2001:db8::/32"
         ),
         ("IPSECKEY", "10 4 2 . AQID", "IPSECKEY data: \"4\": expected a number up to 3"),
-        ("AMTRELAY", "10 0 0 a.", "AMTRELAY data: \"a.\": expected a dot, for type 0"),
+        ("AMTRELAY", "10 0 0 a.", "AMTRELAY data: \"a.\": expected a dot, because the gateway type is 0"),
         ("CERT", "PGPX 0 0 AQID", "CERT data: \"PGPX\": expected a number, or a name such as PKIX"),
         ("DNSKEY", "ZONE|X 3 8 AQID", "DNSKEY data: \"ZONE|X\": expected a number, or flags such as ZONE|KSK"),
-        ("WKS", "192.0.2.1 tcp nosuch", "WKS data: \"nosuch\": expected a port's number, or a name such as smtp"),
-        ("NULL", "x", ##"NULL data: "x": expected \# <octets> <hexadecimal digits>"##),
-        ("NSEC3", "1 0 0 - AQ!D", "NSEC3 data: \"AQ!D\": expected base 32"),
-        ("LOC", ##"\# 2 0000"##, "RDATA: \"0000\": expected octets in the form of type LOC"),
+        ("WKS", "192.0.2.1 tcp nosuch", "WKS data: \"nosuch\": expected a port number, or a name such as smtp"),
+        ("NULL", "x", ##"NULL data: "x": expected \# <length> <hexadecimal digits>"##),
+        ("NSEC3", "1 0 0 - AQ!D", "NSEC3 data: \"AQ!D\": expected base32"),
+        ("LOC", ##"\# 2 0000"##, "RDATA: \"0000\": expected valid LOC RDATA"),
     ]
 
     @Test(arguments: badData)

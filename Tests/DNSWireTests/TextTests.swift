@@ -42,26 +42,26 @@ import Testing
 
     static let badData: [(type: RRType, text: String, error: String)] = [
         (.a, "1.2.3", "A data: \"1.2.3\": expected an IPv4 address"),
-        (.a, "1.2.3.4 5", "A data: \"5\": expected nothing more"),
+        (.a, "1.2.3.4 5", "A data: \"5\": expected the end of the record"),
         (.a, "", "A data: \"\": expected an IPv4 address"),
         (.a, "\"1.2.3.4\"", "A data: \"1.2.3.4\": expected an IPv4 address"),
-        (.a, ##"\# 3 010203"##, "RDATA: \"010203\": expected octets in the form of type A"),
-        (.a, ##"\# 4 010203"##, "RDATA: \"010203\": expected 4 octets as hexadecimal digits"),
+        (.a, ##"\# 3 010203"##, "RDATA: \"010203\": expected valid A RDATA"),
+        (.a, ##"\# 4 010203"##, "RDATA: \"010203\": expected 4 bytes in hexadecimal"),
         (.mx, "70000 a", "MX data: \"70000\": expected a number up to 65535"),
-        (.ns, "a..b", "NS data: \"a..b\": expected a domain name (empty label at octet 2)"),
-        (.ns, ##"\# 2 c00c"##, "RDATA: \"c00c\": expected octets in the form of type NS"),
-        (.txt, ##""\300""##, ##"TXT data: "\300": expected characters and \DDD up to \255"##),
-        (.txt, "\"a", "TXT data: \"\"a\": expected closed quotes and parentheses"),
+        (.ns, "a..b", "NS data: \"a..b\": expected a domain name (empty label at byte 2)"),
+        (.ns, ##"\# 2 c00c"##, "RDATA: \"c00c\": expected valid NS RDATA"),
+        (.txt, ##""\300""##, ##"TXT data: "\300": expected valid escapes (\DDD is at most \255)"##),
+        (.txt, "\"a", "TXT data: \"\"a\": expected balanced quotes and parentheses"),
         (
             .txt, String(repeating: "x", count: 256),
-            "TXT data: \"\(String(repeating: "x", count: 80))…\": expected at most 255 octets"
+            "TXT data: \"\(String(repeating: "x", count: 80))…\": expected at most 255 bytes"
         ),
         (.ds, "1 2 3 abc", "DS data: \"abc\": expected hexadecimal digits"),
-        (RRType(rawValue: 65_400), "1 2", ##"TYPE65400 data: "1": expected \# <octets> <hexadecimal digits>"##),
-        (.svcb, "1 . port=x", "SVCB data: \"port=x\": expected a value in the form of port"),
-        (.svcb, "1 . colour=x", "SVCB data: \"colour=x\": expected a parameter's name, or key0 to key65534"),
-        (.svcb, "1 . port=1 key3=x", "SVCB data: \"key3=x\": expected a value in the form of port"),
-        (.svcb, "1 . port=1 port=2", "SVCB data: \"port=2\": expected each parameter once"),
+        (RRType(rawValue: 65_400), "1 2", ##"TYPE65400 data: "1": expected \# <length> <hexadecimal digits>"##),
+        (.svcb, "1 . port=x", "SVCB data: \"port=x\": expected a valid port value"),
+        (.svcb, "1 . colour=x", "SVCB data: \"colour=x\": expected a parameter name, or key0 to key65534"),
+        (.svcb, "1 . port=1 key3=x", "SVCB data: \"key3=x\": expected a valid port value"),
+        (.svcb, "1 . port=1 port=2", "SVCB data: \"port=2\": expected each parameter only once"),
         (.nsec, "b. NOTYPE", "NSEC data: \"NOTYPE\": expected a record type"),
     ]
 

@@ -86,10 +86,10 @@ struct TargetTests {
             try await target.deregister(Self.web.key, on: nil)
             server.answer(request, (400, #"{"message":"no room"}"#))
             let refusal = await Self.fault { _ = try await target.register(Self.web) }
-            #expect(refusal == TargetFault(.refused, "\(origin) answers with status 400: no room"))
+            #expect(refusal == TargetFault(.refused, "\(origin) responded with status 400: no room"))
             server.answer(request, (503, ""))
             let pause = await Self.fault { _ = try await target.register(Self.web) }
-            #expect(pause == TargetFault(.away, "\(origin) answers with status 503"))
+            #expect(pause == TargetFault(.away, "\(origin) responded with status 503"))
         }
     }
 
@@ -190,6 +190,6 @@ struct TargetAddressTests {
         ])
     func unknown(_ text: String) {
         let problem = #expect(throws: TargetAddress.Problem.self) { try TargetAddress(text) }
-        #expect(problem?.remedy.hasPrefix("write ") == true)
+        #expect(problem?.remedy.hasPrefix("use ") == true)
     }
 }

@@ -105,10 +105,10 @@ struct CatalogFilesTests {
         _ = try place.write("other.yaml", "instances: [{service_name: x, endpoint: {value: 'y:1'}}, {service_name: z}]")
         let first = try await RunningServer(flags)
         #expect(try await first.services() == ["one", "two"])
-        let omission = "\(place.path)/other.yaml:1:58: z has no endpoint.value, and is left out"
+        let omission = "\(place.path)/other.yaml:1:58: skipped z because it has no endpoint.value"
         #expect(try await first.complaints() == [omission])
         _ = try place.write("default.json", "{\"instances\": [\n{]}")
-        let fault = "\(file):2:2: expected a member's name; what it held before stays as it was; mend the file"
+        let fault = "\(file):2:2: expected a field name; keeping its previous instances until it is fixed"
         _ = try await eventually("the complaint") { () -> Bool? in
             try await first.complaints().contains(fault) ? true : nil
         }
@@ -141,7 +141,7 @@ struct CatalogFilesTests {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
         _ = try await eventually("the empty folder is told of") { () -> Bool? in
             let problem = try await server.source().member("problem")?.stringValue
-            return problem?.contains("is another folder now, without files") == true ? true : nil
+            return problem?.contains("was replaced by an empty directory") == true ? true : nil
         }
         #expect(try await server.services() == ["one"])
         server.process.signal(SIGHUP)
@@ -186,20 +186,45 @@ struct CatalogFilesTests {
         }
         let fine = try await check()
         #expect(fine.status == 0)
-        #expect(fine.errors == "regdns: warning: \(file):1:13: z has no endpoint.value, and is left out\n")
+        #expect(fine.errors == "regdns: warning: \(file):1:13: skipped z because it has no endpoint.value\n")
         for (text, why) in [
-            ("{\"instances\": [\n{]}", ":2:2: expected a member's name; mend the file"),
+            ("{\"instances\": [\n{]}", ":2:2: expected a field name; fix the file"),
             (
                 "{\"instances\": [{\"service_name\": 5}]}",
-                ":1:16: service_name: expected a text, got 5; mend the file"
+                ":1:16: service_name: expected a string, got 5; fix the file"
             ),
-            ("{}", ": has no \"instances\", expected {\"instances\": [ … ]}; mend the file"),
+            ("{}", ": missing field \"instances\", expected {\"instances\": [ … ]}; fix the file"),
         ] {
             let broken = try place.write("payments.json", text)
             let ended = try await check()
             #expect(ended.status == 2)
             #expect(ended.errors.contains("regdns: \(broken)\(why)"), "\(ended.errors)")
         }
+    }
+
+    @Test("check-config, the log and the status warn about likely mistakes in a UTF-16 file")
+    func warnings() async throws {
+        let place = try TemporaryFolder()
+        let file = place.path + "/services.yaml"
+        let text = "instances:\r\n- {service_name: db, endpoint: {value: '10.9.0.1:1'}, staus: DOWN}\r\n"
+        try text.write(toFile: file, atomically: false, encoding: .utf16)
+        let misnamed = try place.write("default.json.txt", Self.file("one"))
+        let unreachable = "\(file): the file name puts its instances in namespace 'services'"
+        let expected = [
+            unreachable, "\(misnamed): skipped because of the .txt extension",
+            "\(file):2:3: unknown field 'staus' is ignored; did you mean 'status'?",
+        ]
+        let flags = ["--catalog-files", place.path]
+        let checked = try await RegdnsProcess.run(["check-config"] + flags)
+        #expect(checked.status == 0 && expected.allSatisfy(checked.errors.contains), "\(checked.errors)")
+        for reachable in [["--auth", "trusted"], ["--namespace-domain", "services=services.test"]] {
+            #expect(try await !RegdnsProcess.run(["check-config"] + flags + reachable).errors.contains(unreachable))
+        }
+
+        let server = try await RunningServer(flags)
+        for line in expected { _ = try await server.process.error(containing: line) }
+        let status = try await server.ask("/api/v1/status")
+        #expect(String(decoding: status.serialized(), as: UTF8.self).contains(unreachable))
     }
 
     @Test("Without the folder the server does not start")
@@ -210,7 +235,7 @@ struct CatalogFilesTests {
         #expect(ended.status == 2)
         #expect(
             ended.errors.contains(
-                "regdns: --catalog-files /nowhere/x: does not exist; name a folder that this user may read"))
+                "regdns: --catalog-files /nowhere/x: does not exist; pass a readable directory"))
     }
 }
 

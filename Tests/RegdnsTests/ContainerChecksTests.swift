@@ -115,6 +115,6 @@ struct ContainerChecksTests {
         checks.take([item(#""check_grpc":"true","check_grpc_use_tls":"true""#)], of: "c1")
         let findings = checks.findings(of: "c1")
         #expect(findings.ill.isEmpty)
-        #expect(findings.complaints.first?.hasPrefix("h:web:80: its check is not run: GRPCUseTLS: ") == true)
+        #expect(findings.complaints.first?.hasPrefix("h:web:80: skipped the health check: GRPCUseTLS: ") == true)
     }
 }

@@ -1,4 +1,5 @@
 import Foundation
+import NIOHTTP1
 import RegdnsTestKit
 import Testing
 
@@ -86,16 +87,46 @@ struct KubernetesSettingsTests {
         #expect("\(server.origin)" == "https://k.example:6443" && server.prefix == "/k8s")
     }
 
+    @Test("A token file replaces an exec login, and impersonation is sent with each request")
+    func kubeconfigCredentials() throws {
+        let config = """
+            current-context: c
+            contexts: [{name: c, context: {cluster: k, user: u}}]
+            clusters: [{name: k, cluster: {server: "http://127.0.0.1:1"}}]
+            users:
+            - name: u
+              user: {exec: {command: login}, as: dns, as-uid: "7", as-groups: [a, b], as-user-extra: {x.io/y: [z]}}
+            """
+        let folder = try folder(["token": "secret\r\n"])
+        defer { try? FileManager.default.removeItem(atPath: folder) }
+        try config.write(toFile: "\(folder)/config", atomically: true, encoding: .utf16)
+        var flags = ["catalog-kubernetes": ["\(folder)/config"]]
+        #expect(throws: UserError.self) { try choice(flags) }
+        flags["catalog-kubernetes-token-file"] = ["\(folder)/token"]
+        let headers = try #require(try choice(flags)).access.credentials()
+        #expect(
+            headers.map { "\($0.name): \($0.value)" } == [
+                "Authorization: Bearer secret", "Impersonate-User: dns", "Impersonate-Uid: 7", "Impersonate-Group: a",
+                "Impersonate-Group: b", "Impersonate-Extra-x.io%2Fy: z",
+            ])
+    }
+
     @Test(
         "What cannot work ends the start with the reason",
         arguments: [
-            (["catalog-kubernetes": "in-cluster"], "this is no pod of Kubernetes"),
+            (["catalog-kubernetes": "in-cluster"], "not running in a Kubernetes pod"),
             (["catalog-kubernetes": "/nowhere/config"], "does not exist"),
             (["catalog-kubernetes": "ftp://k"], "is not a valid server URL"),
             (["catalog-kubernetes": "https://k", "catalog-kubernetes-ca": "/nowhere/ca"], "does not exist"),
             (["catalog-kubernetes": "https://k", "catalog-kubernetes-token-file": "/nowhere/t"], "does not exist"),
-            (["catalog-kubernetes": "https://k", "catalog-kubernetes-namespace": "../x"], "is no namespace"),
-            (["catalog-kubernetes": "/c", "catalog-kubernetes-ca": "/nowhere/ca"], "says it already"),
+            (
+                ["catalog-kubernetes": "https://k", "catalog-kubernetes-namespace": "../x"],
+                "is not a valid Kubernetes namespace"
+            ),
+            (
+                ["catalog-kubernetes": "/c", "catalog-kubernetes-ca": "/nowhere/ca"],
+                "cannot be combined with the kubeconfig"
+            ),
         ])
     func faults(_ flags: [String: String], _ expected: String) {
         let error = #expect(throws: UserError.self) { try choice(flags.mapValues { [$0] }) }

@@ -38,10 +38,10 @@ struct RegistratorProgramTests {
         arguments: [
             ("", "regdns: registrator: the registry URL is missing; use 'registrator [FLAGS] REGISTRY'"),
             ("consul: x", "regdns: registrator: expected 1 argument after the flags, got 2"),
-            ("zookeeper://h/p", "regdns: 'zookeeper://h/p': names a kind of registry that regdns does not write to"),
+            ("zookeeper://h/p", "regdns: 'zookeeper://h/p': has an unsupported URL scheme"),
             ("-foo consul:", "regdns: command line: '-foo' is not a flag of registrator"),
             ("-ip here consul:", "regdns: -ip: 'here' is not an IP address"),
-            ("-tags {{.Name consul:", "regdns: -tags: the template has {{ without }}"),
+            ("-tags {{.Name consul:", "regdns: -tags: the template has an unclosed {{"),
             ("-deregister never consul:", "regdns: -deregister: 'never' is not a valid choice"),
             ("-ttl 30 consul:", "regdns: -ttl 30 and -ttl-refresh 0: registrations would expire"),
             ("-ttl 30 -ttl-refresh 30 consul:", "regdns: -ttl 30 and -ttl-refresh 30: registrations would expire"),
@@ -56,6 +56,6 @@ struct RegistratorProgramTests {
     @Test("An engine that it cannot mean is told by its variable")
     func engine() {
         let error = #expect(throws: UserError.self) { try read("consul:", ["DOCKER_HOST": "d"]) }
-        #expect(error?.description.hasPrefix("regdns: DOCKER_HOST: 'd' is not where a Docker engine listens") == true)
+        #expect(error?.description.hasPrefix("regdns: DOCKER_HOST: 'd' is not a valid Docker engine address") == true)
     }
 }

@@ -121,7 +121,7 @@ struct RegistrySourceTests {
         let stranger = try await RunningServer(flags)
         #expect(try await stranger.endpoints() == [])
         let problem = try await stranger.source().member("problem")?.stringValue ?? ""
-        #expect(problem.contains("refuses the connection; \(there.http) cannot be reached: "), "\(problem)")
+        #expect(problem.contains("refused the connection; \(there.http) cannot be reached: "), "\(problem)")
     }
 
     @Test("An index of Consul that falls is begun again")

@@ -132,7 +132,7 @@ struct ReloadTests {
             ("ttl: 60\nlease-min: 1h\n", "1h is longer than the maximum lease"),
             ("ttl: 60\nzones: /nonexistent/zones\n", "/nonexistent/zones"),
             ("ttl: 60\nforward: /etc\n", "--forward /etc"),
-            ("ttl: [60\n", "is no YAML"),
+            ("ttl: [60\n", "is not valid YAML"),
             ("ttl: 60\nttll: 5\n", "did you mean 'ttl'?"),
         ]
         for (file, expected) in cases {

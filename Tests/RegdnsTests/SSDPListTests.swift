@@ -25,6 +25,15 @@ struct SSDPListTests {
         return (reply.status, String(decoding: reply.body, as: UTF8.self))
     }
 
+    @Test("The file may have a byte order mark or be UTF-16", arguments: [false, true])
+    func encodings(isUTF16: Bool) throws {
+        let place = try TemporaryFolder()
+        let text = Self.list(#""Box":["urn:a"]"#) + "\r\n"
+        let file = try place.write("registry.json", "\u{feff}" + text)
+        if isUTF16 { try text.write(toFile: file, atomically: false, encoding: .utf16) }
+        #expect(try SSDPList(file: file, registry: nil).look().names.tags == ["urn:a": "Box"])
+    }
+
     @Test("Without a file there can be the list that RackHD's program has")
     func ofRackHD() throws {
         let list = try SSDPList(file: "rackhd", registry: nil).look()
@@ -51,7 +60,7 @@ struct SSDPListTests {
         #expect(try await ask(first, .POST, Self.path, Self.list(#""B":["v"]"#)).status == 200)
         #expect(try await ask(first, .GET).text == Self.list(#""A":["u"],"B":["v"]"#))
         let conflict = try await ask(first, .POST, Self.path, Self.list(#""B":["u"]"#))
-        #expect(conflict.status == 400 && conflict.text.contains("has u for two tags, A and B"), "\(conflict.text)")
+        #expect(conflict.status == 400 && conflict.text.contains("lists u under two tags, A and B"), "\(conflict.text)")
         #expect(try await ask(first, .PUT, Self.path, "{").status == 400)
         #expect(try await ask(first, .DELETE, Self.path + "/u").text == Self.list(#""B":["v"]"#))
         #expect(try await ask(first, .DELETE, Self.path + "/u").status == 404)
@@ -65,7 +74,7 @@ struct SSDPListTests {
         _ = try place.write("registry.json", Self.list(#""D":["x"]"#))
         #expect(try await ask(second, .GET).text == Self.list(#""D":["x"]"#))
         let sources = try await ask(second, .GET, "/api/v1/sources").text
-        #expect(sources.contains("the interface none0 is not there"), "\(sources)")
+        #expect(sources.contains("interface none0 does not exist"), "\(sources)")
     }
 
     @Test("A file that is no list ends the start")
@@ -77,6 +86,6 @@ struct SSDPListTests {
             "--catalog-ssdp-urns", file,
         ])
         #expect(ended.status == 2)
-        #expect(ended.errors.contains("regdns: --catalog-ssdp-urns \(file): has no \"ssdp\""), "\(ended.errors)")
+        #expect(ended.errors.contains("regdns: --catalog-ssdp-urns \(file): is missing \"ssdp\""), "\(ended.errors)")
     }
 }

@@ -168,7 +168,7 @@ struct SettingValuesTests {
             ),
             (
                 ["domain": ["a..b"]],
-                "regdns: --domain: 'a..b' is not a domain name: empty label at octet 2; use a name such as skydns.local"
+                "regdns: --domain: 'a..b' is not a domain name: empty label at byte 2; use a name such as skydns.local"
             ),
             (
                 ["http": ["0.0.0.0:80"]],
@@ -178,35 +178,35 @@ struct SettingValuesTests {
             (
                 ["catalog-kubernetes": ["https://"]],
                 "regdns: --catalog-kubernetes https://: 'https://' is not a valid server URL; "
-                    + "write one like https://10.96.0.1:443"
+                    + "use a URL such as https://10.96.0.1:443"
             ),
             (
                 ["catalog-docker": ["/run/docker.sock"]],
-                "regdns: --catalog-docker: '/run/docker.sock' is not where a Docker engine listens; "
-                    + "write unix:///var/run/docker.sock or tcp://HOST:PORT"
+                "regdns: --catalog-docker: '/run/docker.sock' is not a valid Docker engine address; "
+                    + "use unix:///var/run/docker.sock or tcp://HOST:PORT"
             ),
             (
                 ["catalog-docker": ["unix:///d"], "catalog-docker-ca": ["/ca.pem"]],
-                "regdns: --catalog-docker-ca /ca.pem: nothing is encrypted at unix:///d; "
-                    + "name an engine by tcp://HOST:PORT, or leave it out"
+                "regdns: --catalog-docker-ca /ca.pem: the connection to unix:///d does not use TLS; "
+                    + "use a tcp://HOST:PORT address, or remove this setting"
             ),
             (
                 ["catalog-docker": ["unix:///d"], "catalog-docker-ip": ["here"]],
-                "regdns: --catalog-docker-ip: 'here' is not an IP address; write one like 10.0.0.1"
+                "regdns: --catalog-docker-ip: 'here' is not an IP address; use an address such as 10.0.0.1"
             ),
             (
                 ["catalog-docker": ["unix:///d"], "catalog-docker-ttl": ["30"], "catalog-docker-ttl-refresh": ["30"]],
-                "regdns: --catalog-docker-ttl-refresh: registrations would end before they are renewed; "
-                    + "write less than the 30 s of --catalog-docker-ttl"
+                "regdns: --catalog-docker-ttl-refresh: leases would expire before they are renewed; "
+                    + "use a value below --catalog-docker-ttl (30 seconds)"
             ),
             (
                 ["catalog-docker": ["unix:///d"], "catalog-docker-resync": ["0"]],
-                "regdns: --catalog-docker-resync: 0 is no time to wait; write 1 or more"
+                "regdns: --catalog-docker-resync: must not be 0; use 1 second or more"
             ),
             (
                 ["catalog-docker": ["unix:///d"], "catalog-docker-tags": ["{{.Name"]],
-                "regdns: --catalog-docker-tags: the template has {{ without }}; "
-                    + "write tags separated by commas, with parts like {{.Config.Hostname}}"
+                "regdns: --catalog-docker-tags: the template has an unclosed {{; "
+                    + "use comma-separated tags with placeholders such as {{.Config.Hostname}}"
             ),
             (
                 ["store": ["redis"]],
@@ -237,18 +237,18 @@ struct SettingValuesTests {
             ),
             (
                 ["catalog-eureka": ["http://user:secret@h:99999/eureka"]],
-                "regdns: --catalog-eureka: one of its values is no URL of a server; "
-                    + "write one like http://eureka.example:8761/eureka"
+                "regdns: --catalog-eureka: contains an invalid server URL; "
+                    + "use a URL such as http://eureka.example:8761/eureka"
             ),
             (
                 ["catalog-consul": ["http://h"], "catalog-consul-ca": ["/etc/hostname"]],
-                "regdns: --catalog-consul-ca /etc/hostname: nothing is encrypted at http://h:80; "
-                    + "write https:// before the servers, or leave it out"
+                "regdns: --catalog-consul-ca /etc/hostname: the connection to http://h:80 does not use TLS; "
+                    + "use https:// URLs, or remove this setting"
             ),
             (
                 ["catalog-consul": ["http://h"], "catalog-consul-token-file": ["/etc/passwd"]],
-                "regdns: --catalog-consul-token-file /etc/passwd: holds more than one word; "
-                    + "name a file that holds the token alone"
+                "regdns: --catalog-consul-token-file /etc/passwd: contains spaces or non-ASCII characters; "
+                    + "use a file that contains only the token"
             ),
             (
                 ["store": ["etcd"]],

@@ -1,3 +1,5 @@
+import DNSServer
+import DNSWire
 import Foundation
 import Glibc
 import JSON
@@ -131,13 +133,14 @@ struct ZoneFilesTests {
         try Self.make(["zones": 11], in: place)
         let server = try await RunningServer(["--zones", place.path + "/zones"])
         try Self.move("zones", to: "away", in: place)
-        _ = try await server.process.error(containing: "zones: does not exist; its zones are served as they were")
+        _ = try await server.process.error(
+            containing: "zones: does not exist; still serving the previously loaded zones")
         try Self.makeFolder("zones", in: place)
-        _ = try await server.process.error(containing: "another folder is there now, without zone files")
+        _ = try await server.process.error(containing: "was replaced by a directory without zone files")
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.11\n")
-        #expect(try await server.degraded().contains("another folder is there now"))
+        #expect(try await server.degraded().contains("was replaced by a directory without zone files"))
         server.process.signal(SIGHUP)
-        _ = try await server.process.error(containing: "there is no zone file")
+        _ = try await server.process.error(containing: "contains no zone files")
         try await server.answers("www.example.test", "")
     }
 
@@ -165,9 +168,9 @@ struct ZoneFilesTests {
         _ = try place.write("example.test", Self.zone(www: 11))
         _ = try place.write("README", "The SOA record of each zone begins it.\n")
         let expected = [
-            "\(place.path)/example.test: holds a zone and is not read, for it is not called as zone files are; call it "
+            "\(place.path)/example.test: looks like a zone file but is skipped because of its name; rename it to "
                 + "example.test.zone, or add --zone NAME=\(place.path)/example.test",
-            "--zones \(place.path): there is no zone file; call them NAME.zone, db.NAME or NAME.db, or name them by "
+            "--zones \(place.path): contains no zone files; name the files NAME.zone, db.NAME or NAME.db, or use "
                 + "--zone NAME=FILE",
         ]
         if verb == "serve" {
@@ -200,6 +203,21 @@ struct ZoneFilesTests {
         for name in ["www.one.test", "www.two.test"] { try await server.answers(name, "192.0.2.22\n") }
     }
 
+    @Test("A zone file and its includes may be UTF-16 or contain bytes that are not UTF-8")
+    func encodings() throws {
+        let place = try TemporaryFolder()
+        let file = place.path + "/example.test.zone"
+        try (Self.zone(www: 1) + "$INCLUDE wide\r\n$INCLUDE raw\r\n").write(
+            toFile: file, atomically: false, encoding: .utf16)
+        try "wide TXT a\r\n".write(toFile: place.path + "/wide", atomically: false, encoding: .utf16)
+        try Data(Array("raw TXT caf".utf8) + [0xe9]).write(to: URL(filePath: place.path + "/raw"))
+        let source = ZoneSource(file: file, zone: try OwnerName("example.test"))
+        var files = FollowedFiles()
+        let text = try source.read(&files)
+        let records = try source.parse(text, &files).rrsets.filter { $0.type == .txt }.flatMap(\.rdata)
+        #expect(records == [[1, 0x61], [4, 0x63, 0x61, 0x66, 0xe9]])
+    }
+
     // MARK: Broken files
 
     /// A file that cannot be served, with what `check-config` and the log say of it.
@@ -208,6 +226,7 @@ struct ZoneFilesTests {
         ({ try link("bad.test.zone", to: "nowhere", in: $0) }, "bad.test.zone: is a link to nowhere, which does not "),
         ({ try makePipe("bad.test.zone", in: $0) }, "bad.test.zone: is a pipe, not a regular file"),
         ({ _ = try $0.write("db.any", "$ORIGIN bad.test.\n" + zone(www: 1) + "www CNAME a\n") }, "db.any:7: "),
+        ({ _ = try $0.write("bad.test.zone", "$ORIGIN bad.test\n" + zone(www: 1)) }, "bad.test.zone:1: $ORIGIN is "),
     ]
 
     @Test("A broken file costs its own zone alone", arguments: ZoneFilesTests.broken.indices)
@@ -225,7 +244,7 @@ struct ZoneFilesTests {
         #expect(try await server.run("lookup", "www.bad.test").errors.contains("SERVFAIL"))
         #expect(try await server.get("/readyz") == 200)
         let degraded = try await server.degraded()
-        #expect(degraded.contains(why) && degraded.contains("bad.test. is answered SERVFAIL"), "\(degraded)")
+        #expect(degraded.contains(why) && degraded.contains("bad.test. get SERVFAIL"), "\(degraded)")
 
         for name in ["bad.test.zone", "db.any"] {
             try? FileManager.default.removeItem(atPath: "\(place.path)/\(name)")
@@ -235,7 +254,7 @@ struct ZoneFilesTests {
         #expect(try await server.degraded() == "")
         // What was good once stays.
         _ = try place.write("bad.test.zone", Self.zone(www: 300))
-        _ = try await server.process.error(containing: "; the zone is served as it was")
+        _ = try await server.process.error(containing: "; still serving the previous version of the zone")
         #expect(try await server.run("lookup", "www.bad.test").output == "192.0.2.22\n")
         #expect(try await server.degraded().contains("bad.test.zone:5: "))
     }
@@ -251,10 +270,11 @@ struct ZoneFilesTests {
             "--zones", place.path, "--zone", "named.test=\(other)", "--zone", "gone.test=\(place.path)/gone",
         ])
         for line in [
-            "\(address): neither its name nor a $ORIGIN says which zone it holds; nothing of it is served",
-            "\(other): the zone in it is other.test., expected named.test.; nothing of it is served: named.test. is ",
-            "\(place.path)/gone: does not exist; nothing of it is served: gone.test. is answered SERVFAIL",
-            "the zone example.test. is in \(second) already; nothing of it is served",
+            "\(address): cannot determine the zone from the file name, and there is no $ORIGIN; the file is not loaded",
+            "\(other): contains the zone other.test., expected named.test.; the file is not loaded, "
+                + "so queries for named.test. get SERVFAIL",
+            "\(place.path)/gone: does not exist; the file is not loaded, so queries for gone.test. get SERVFAIL",
+            "zone example.test. is already defined in \(second); the file is not loaded",
         ] {
             _ = try await server.process.error(containing: line)
             #expect(try await server.degraded().contains(line))
@@ -273,14 +293,14 @@ struct ZoneFilesTests {
         let first = try await RunningServer(flags)
         _ = try await first.run("add", "web", "10.0.0.1:80", "--id", "w", "--lease", "10m")
         let file = try place.write("zones/skydns.local.zone", Self.zone(www: 22) + "w.web CNAME www\n")
-        let line = "\(file): CNAME w.web.skydns.local. stands beside registered data of that name; "
-        _ = try await first.process.error(containing: line + "nothing of it is served: skydns.local. is answered ")
+        let line = "\(file): CNAME w.web.skydns.local. conflicts with a registered instance of the same name; "
+        _ = try await first.process.error(containing: line + "the file is not loaded, so queries for skydns.local. ")
         #expect(try await first.run("lookup", "web.skydns.local").output == "10.0.0.1\n")
         first.process.signal(SIGTERM)
         _ = try await first.process.end()
 
         let second = try await RunningServer(flags)
-        #expect(try await second.degraded() == line + "the zone is served all the same")
+        #expect(try await second.degraded() == line + "serving the zone anyway")
         #expect(try await second.run("lookup", "www.skydns.local").output == "192.0.2.22\n")
         #expect(try await second.run("delete", "web/w").status == 0)
         _ = try await eventually("nothing is wrong") { () -> Bool? in

@@ -26,7 +26,13 @@ struct YAMLReaderTests {
             ("z: 1\na: [true, ~, {b: null}, [], {}]\n", "{z: 1, a: [true, -, {b: -}, [], {}]}"),
             ("a: &x {b: [1, 2]}\nc: *x\nd: &x 3\ne: *x\n", "{a: {b: [1, 2]}, c: {b: [1, 2]}, d: 3, e: 3}"),
             ("&k a: 1\nb: *k\n", "{a: 1, b: a}"),
-            ("<<: {a: 1}\n", "{<<: {a: 1}}"),
+            ("a: 1\n<<: {a: 2, b: 2}\n", "{b: 2, a: 1}"),
+            (
+                "- &x {a: 1}\n- &y {<<: *x, b: 1}\n- <<: [*y, {a: 2, c: 2}]\n",
+                "[{a: 1}, {a: 1, b: 1}, {a: 1, b: 1, c: 2}]"
+            ),
+            ("'<<': {a: 1}\n", "{<<: {a: 1}}"),
+            ("---\n---\na: 1\n---\n", "{a: 1}"),
             ("- a\n- - b\n  - c\n- d: e\n  f:\n", "[a, [b, c], {d: e, f: -}]"),
         ])
     func forms(text: String, expected: String) throws {
@@ -62,16 +68,17 @@ struct YAMLReaderTests {
     @Test(
         "What is wrong is told with its place",
         arguments: [
-            ("a: ä\u{1}", 1, 5, "is no YAML: control characters are not allowed"),
-            ("a: 1\nb: c: d", 2, 5, "is no YAML: mapping values are not allowed in this context"),
-            ("x:\n  a: 1\n  b: 1\n  a: 2\n", 2, 3, "has a key twice: a"),
-            ("a: 1\nb: *c\n", 2, 4, "is no YAML: found undefined alias"),
-            ("a: &a [*a]\n", 1, 8, "is no YAML: found undefined alias"),
+            ("a: ä\u{1}", 1, 5, "is not valid YAML: control characters are not allowed"),
+            ("a: 1\nb: c: d", 2, 5, "is not valid YAML: mapping values are not allowed in this context"),
+            ("x:\n  a: 1\n  b: 1\n  a: 2\n", 2, 3, "has a duplicate key: a"),
+            ("a: 1\n<<: x\n", 2, 1, "has a merge key (<<) whose value is not a map or a list of maps"),
+            ("a: 1\nb: *c\n", 2, 4, "is not valid YAML: found undefined alias"),
+            ("a: &a [*a]\n", 1, 8, "is not valid YAML: found undefined alias"),
             (
-                String(repeating: "[", count: 100), 1, 65, "has more than 64 lists and maps inside each other"
+                String(repeating: "[", count: 100), 1, 65, "is nested more than 64 levels deep"
             ),
-            (russianDolls, 64, 12, "has more than 64 lists and maps inside each other"),
-            (laughs, 7, 10, "has more than 1048576 values, counting what aliases repeat"),
+            (russianDolls, 64, 12, "is nested more than 64 levels deep"),
+            (laughs, 7, 10, "has more than 1048576 values after expanding aliases"),
         ])
     func errors(text: String, line: Int, column: Int, reason: String) {
         #expect(throws: YAMLError(place: YAMLPlace(line: line, column: column), reason: reason)) { try read(text) }

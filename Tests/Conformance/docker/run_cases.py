@@ -133,7 +133,7 @@ def play_checks():
     check("by another call as well", server.put("/v1/agent/check/update/service:testhost:web:80", update) == 200)
     check("which counts, too", answers("127.0.0.1"), server.lines())
     start("SCRIPT=touch /tmp/never")
-    got = until(lambda: "SERVICE_CHECK_SCRIPT is not run" in " ".join(server.source()["complaints"]), True)
+    got = until(lambda: "SERVICE_CHECK_SCRIPT is ignored" in " ".join(server.source()["complaints"]), True)
     check("a program is told of", got, server.source())
     check("the server stops", server.stop() == 0)
     engine.stop()
@@ -219,7 +219,7 @@ def play_trouble():
     check("a container that cannot be read takes nothing with it", got == ["db", "mail"], got)
     complaints = server.source()["complaints"]
     check("and is named", complaints == [
-        f"container b2: unix://{engine.place} does not tell of it (status 500): 'no idea'"], complaints)
+        f"container b2: unix://{engine.place} failed to inspect the container (status 500): 'no idea'"], complaints)
     for answer in [(200, b"{"), (200, b"[[]"), (200, {"Id": "b2"}), (403, b"")]:
         engine.answers["/containers/json"] = answer
         engine.cut()

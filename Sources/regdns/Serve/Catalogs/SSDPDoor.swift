@@ -34,7 +34,7 @@ struct SSDPDoor: Sendable {
                 do throws(SSDPNames.Fault) {
                     for (urn, tag) in added.tags.sorted(by: { $0.key < $1.key }) { try known.add(urn, tag: tag) }
                 } catch {
-                    throw Self.refusal.with(detail: "the resulting list \(error.reason)")
+                    throw Self.refusal.with(detail: "the result \(error.reason)")
                 }
             }
         }
