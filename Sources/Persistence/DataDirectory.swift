@@ -8,6 +8,8 @@ package struct DataDirectoryError: Error, Hashable, Sendable, CustomStringConver
     package let reason: String
     /// What the user can do about it.
     package let remedy: String
+    /// Set if the cause is a full disk, which may clear without a restart.
+    var outOfSpace: SQLiteError?
 
     package var description: String { "\(path): \(reason); \(remedy)" }
 }
@@ -26,7 +28,7 @@ package final class DataDirectory: Sendable {
     private let lock: Mutex<OpenFile>
     /// Whether the process before has ended in order and nobody has touched the file since: then it holds all that was
     /// ever told. A backup that was put back does not.
-    let wasSealed: Bool
+    package let wasSealed: Bool
 
     var file: String { path + "/registry.db" }
     private var newFile: String { file + ".new" }
@@ -57,7 +59,8 @@ package final class DataDirectory: Sendable {
         let seal = lock.text
         wasSealed = !seal.isEmpty && seal == Self.seal(of: path + "/registry.db")
         // Before anything is told that the file may not hold: a power cut must not bring the seal back.
-        guard lock.replace(with: mark) || seal.isEmpty else {
+        // On a full disk, removing the seal is enough; `takeAgain` writes the mark later.
+        guard lock.replace(with: mark) || seal.isEmpty || lock.replace(with: "") else {
             throw DataDirectoryError(
                 path: path + Self.lockName, reason: "cannot be written: \(OpenFile.reason)",
                 remedy: "make room, or repair the disk")
@@ -145,11 +148,29 @@ package final class DataDirectory: Sendable {
         }
     }
 
+    /// Reads as much of the file as possible without writing to the disk. A missing file counts as empty.
+    func readInPlace(for reader: ValueReader?) throws(DataDirectoryError) -> FileReading {
+        var reading = FileReading()
+        guard let size = size(of: file) else { return reading }
+        guard size > 0 else { return FileReading(problems: ["registry.db is empty"]) }
+        do throws(SQLiteError) {
+            let database = try SQLiteDatabase.readingInPlace(file)
+            try check(database)
+            reading = try database.readRegistry(for: reader)
+        } catch {
+            guard error.kind == .damaged else { throw self.error(error) }
+            reading.problems = ["\(error)"]
+        }
+        return reading
+    }
+
     /// Opens the file as it is; nil when it is damaged.
     func reopen(_ facts: KeptFacts) throws(SQLiteError) -> RegistryFile? {
         do throws(SQLiteError) {
             let database = try SQLiteDatabase(path: file, creating: false)
             try check(database)
+            // A start on a full disk could not do this.
+            try RegistryFile.upgrade(database)
             return try RegistryFile(database: database, facts: facts)
         } catch {
             guard error.kind == .damaged else { throw error }
@@ -165,18 +186,21 @@ package final class DataDirectory: Sendable {
         return log
     }
 
-    private func error(_ error: SQLiteError) -> DataDirectoryError {
+    func error(_ error: SQLiteError) -> DataDirectoryError {
         if let refusal = Refusal(rawValue: error.message) {
             return DataDirectoryError(path: file, reason: refusal.reason, remedy: refusal.remedy)
         }
+        // SQLite reports a file that cannot be created for lack of space like any other that it cannot open.
+        let isFull = error.kind == .full || (error.kind != .busy && FileNames.isFull(path))
         let remedy =
-            switch error.kind {
+            switch isFull ? SQLiteError.Kind.full : error.kind {
             case .denied: "let this user read and write the files in \(path)"
             case .busy: "close the program that has locked it"
             case .full: "make room on its disk"
             case .damaged, .other: "check the disk, or name another directory"
             }
-        return DataDirectoryError(path: file, reason: "cannot be used: \(error)", remedy: remedy)
+        return DataDirectoryError(
+            path: file, reason: "cannot be used: \(error)", remedy: remedy, outOfSpace: isFull ? error : nil)
     }
 
     /// Files that are nobody's to repair.

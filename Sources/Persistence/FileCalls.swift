@@ -1,8 +1,8 @@
 import Glibc
 
-// SAFETY: `open`, `stat`, `mkdir`, `rename` and `unlink` read their paths, strings that live through the call; `status`
-// is a local of the size that `stat` fills. `pread` and `pwrite` get an array that lives through the call, and its
-// length. Descriptors are owned by `OpenFile` alone, which closes each once.
+// SAFETY: `open`, `stat`, `statvfs`, `mkdir`, `rename` and `unlink` read their paths, strings that live through the
+// call; `status` is a local of the type that the call fills. `pread` and `pwrite` get an array that lives through the
+// call, and its length. Descriptors are owned by `OpenFile` alone, which closes each once.
 
 /// A file that is open for its descriptor alone.
 @safe package final class OpenFile: Sendable {
@@ -23,7 +23,7 @@ import Glibc
     func lock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
 
     /// Waits until the disk has what was written to the file, by whatever descriptor. False with `errno`.
-    func sync() -> Bool { fdatasync(descriptor) == 0 }
+    package func sync() -> Bool { fdatasync(descriptor) == 0 }
 
     /// The beginning of the file; empty when it cannot be read.
     package func beginning(octets: Int) -> [UInt8] {
@@ -71,6 +71,13 @@ enum FileNames {
         return unsafe rename(old, new) == 0
     }
 
+    /// Whether the file system that holds a path has run out of blocks or inodes.
+    static func isFull(_ path: String) -> Bool {
+        var status = statvfs()
+        guard unsafe statvfs(path, &status) == 0 else { return false }
+        return (status.f_blocks > 0 && status.f_bavail == 0) || (status.f_files > 0 && status.f_favail == 0)
+    }
+
     static func remove(_ path: String) { _ = unsafe unlink(path) }
 }
 
@@ -80,7 +87,7 @@ package struct FileTrace: Hashable, Sendable, CustomStringConvertible {
     /// What a path may lead to.
     package enum Kind: String, Sendable {
         case file
-        case folder = "a folder"
+        case folder = "a directory"
         case pipe = "a pipe"
         case socket = "a socket"
         case device = "a device"

@@ -124,21 +124,24 @@ package final class RegistryKeeper: Sendable {
     package static func open(
         _ directory: DataDirectory, registry: Registry, layout: String, settings: Settings, logger: Logger
     ) throws(DataDirectoryError) -> (keeper: RegistryKeeper, start: Start) {
-        let (file, reading, damage) = try directory.open(for: registry.reader)
+        let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
+        let isSound = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.facts.node.map { $0 != registry.node } ?? false
         // A process that was killed may have told more than it kept: the last changes, in so far as nobody waited for
         // them, and equal puts. All of it is within what it had reserved.
         let refused = registry.restore(
-            reading.content, history: damage == nil ? reading.history : nil, isRenamed: isRenamed,
-            above: directory.wasSealed && damage == nil ? nil : reading.facts.reserved)
+            reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
+            above: directory.wasSealed && isSound ? nil : reading.facts.reserved)
         registry.startJournal(countMax: settings.notedMax, isWhole: isRenamed || reading.content.hasUnnumbered)
         var facts = reading.facts
         (facts.node, facts.layout) = (registry.node, layout)
-        let disk = Disk(file: nil, log: nil, trace: nil, unwritten: nil, facts: facts)
+        // Without a trace, `reopen` salvages the file and writes the whole registry.
+        let disk = Disk(file: nil, log: nil, trace: isSound ? directory.currentFile : nil, unwritten: nil, facts: facts)
         let keeper = RegistryKeeper(registry, directory, disk, reading.notes, settings, logger)
         // A file that was made anew has them not.
         if damage != nil { keeper.writeAllNotes() }
-        try keeper.begin(with: file)
+        if let file { try keeper.begin(with: file) }
+        if let outOfSpace { _ = keeper.finish(0, outOfSpace, isScheduled: false) }
         let start = Start(
             entries: reading.content.entries.count - refused, tombstones: reading.content.tombstones.count,
             refused: refused, damage: damage, facts: reading.facts)
@@ -170,9 +173,7 @@ package final class RegistryKeeper: Sendable {
         do {
             try file.prepareForGroups(syncsAlways: settings.sync == .always)
         } catch {
-            throw DataDirectoryError(
-                path: directory.file, reason: "cannot be written: \(error)",
-                remedy: "let this user write the files in \(directory.path)")
+            return try tolerateFullDisk(error)
         }
         let trace = directory.currentFile
         disk.withLock { disk in
@@ -185,13 +186,17 @@ package final class RegistryKeeper: Sendable {
 
     // MARK: Revisions
 
-    /// Reserves revisions. To be called before any is shown.
+    /// Reserves revisions. To be called before any is shown. On a full disk, writes are refused until this succeeds.
     package func reserve() throws(DataDirectoryError) {
         let error = disk.withLock { disk in write(&disk) }
-        if let error {
-            throw DataDirectoryError(
-                path: directory.file, reason: "cannot be written: \(error)", remedy: "make room, or repair the disk")
-        }
+        if let error, failure == nil { try tolerateFullDisk(error) }
+    }
+
+    /// Starts in the failed state if the disk is full. Any other error prevents the start.
+    private func tolerateFullDisk(_ error: SQLiteError) throws(DataDirectoryError) {
+        let failure = directory.error(error)
+        guard failure.outOfSpace != nil else { throw failure }
+        _ = finish(0, error, isScheduled: false)
     }
 
     private func reserve(for revision: Int64, _ facts: inout KeptFacts) {
@@ -312,7 +317,7 @@ package final class RegistryKeeper: Sendable {
     }
 
     static var unsynced: SQLiteError {
-        SQLiteError(code: 1034, message: "the log cannot be synced: \(OpenFile.reason)")
+        SQLiteError(code: 1034, message: "cannot sync the write-ahead log: \(OpenFile.reason)")
     }
 
     private func write(_ group: KeptGroup, _ disk: inout Disk) throws(SQLiteError) {
@@ -331,7 +336,7 @@ package final class RegistryKeeper: Sendable {
         reserved.store(facts.reserved, ordering: .relaxed)
         if disk.log == nil {
             guard let log = directory.openLog() else {
-                throw SQLiteError(code: 14, message: "the log cannot be opened to sync it: \(OpenFile.reason)")
+                throw SQLiteError(code: 14, message: "cannot open the write-ahead log: \(OpenFile.reason)")
             }
             disk.log = log
         }
@@ -360,7 +365,7 @@ package final class RegistryKeeper: Sendable {
                 file = found.file
                 file?.forgetHistory()
             } catch {
-                throw SQLiteError(code: 14, message: "\(error)")
+                throw error.outOfSpace ?? SQLiteError(code: 14, message: "\(error)")
             }
             registry.keepWhole()
             writeAllNotes()
@@ -411,17 +416,19 @@ package final class RegistryKeeper: Sendable {
         switch news {
         case .failed(let reason):
             logger.error(
-                "registrations cannot be kept: writes are refused until the disk takes them; answers go on",
+                "cannot write to the data directory; refusing writes until it recovers, still serving reads",
                 metadata: ["file": "\(directory.file)", "reason": "\(reason)"])
-        case .recovered: logger.notice("registrations are kept again", metadata: ["file": "\(directory.file)"])
+        case .recovered:
+            logger.notice("data directory is writable again; accepting writes", metadata: ["file": "\(directory.file)"])
         case nil: break
         }
     }
 
-    static let stopping = RegistryError.unavailable(reason: "the node is stopping", retryAfterSeconds: 1)
+    static let stopping = RegistryError.unavailable(reason: "the node is shutting down", retryAfterSeconds: 1)
 
     private static func refusal(_ reason: String) -> RegistryError {
-        .unavailable(reason: "registrations cannot be kept on the disk: \(reason)", retryAfterSeconds: 1)
+        .unavailable(
+            reason: "writes are refused because the data directory cannot be written: \(reason)", retryAfterSeconds: 1)
     }
 
     // MARK: The file
@@ -430,7 +437,7 @@ package final class RegistryKeeper: Sendable {
     func checkFile() {
         // Looked at under the lock: while this waits for a slow group, that one may open a file that has come back.
         let isSame = disk.withLock { $0.file == nil || directory.has($0.trace) }
-        if !isSame { fail(SQLiteError(code: 14, message: "the file is gone, or is another")) }
+        if !isSame { fail(SQLiteError(code: 14, message: "registry.db was deleted or replaced")) }
     }
 
     /// Treats the file as one that cannot be written; it is opened again with the next group.
@@ -469,7 +476,7 @@ package final class RegistryKeeper: Sendable {
             do throws(SQLiteError) {
                 try disk.file?.shortenLog(truncating: true)
             } catch {
-                logger.warning("the log of the data directory cannot be copied", metadata: ["reason": "\(error)"])
+                logger.warning("failed to checkpoint the write-ahead log", metadata: ["reason": "\(error)"])
             }
             disk.file = nil
             disk.log = nil

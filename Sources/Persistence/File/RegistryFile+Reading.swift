@@ -21,7 +21,7 @@ extension SQLiteDatabase {
     func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileReading {
         var reading = FileReading()
         try reading.attempt("facts") { (reading) throws(SQLiteError) in try readFacts(&reading) }
-        if !readBothEnds(&reading, reader) { try readEntries(&reading) }
+        if isExclusive || !readBothEnds(&reading, reader) { try readEntries(&reading) }
         try reading.attempt("leases") { (reading) throws(SQLiteError) in try readLeases(&reading) }
         try reading.attempt("origins") { (reading) throws(SQLiteError) in try readOrigins(&reading) }
         try reading.attempt("write times") { (reading) throws(SQLiteError) in

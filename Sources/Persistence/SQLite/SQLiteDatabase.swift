@@ -1,3 +1,4 @@
+import Basics
 import CSQLite
 
 // The only file that calls SQLite.
@@ -16,14 +17,37 @@ import CSQLite
 @safe final class SQLiteDatabase: @unchecked Sendable {
     fileprivate let handle: OpaquePointer
     let path: String
+    /// Whether other connections must not open the file while this one is open.
+    let isExclusive: Bool
 
     /// Opens a file, and makes it when it must not exist yet.
-    init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
+    convenience init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
+        let mode = SQLITE_OPEN_READWRITE | (isShared ? SQLITE_OPEN_FULLMUTEX : SQLITE_OPEN_NOMUTEX)
+        try self.init(path: path, name: path, flags: creating ? mode | SQLITE_OPEN_CREATE : mode, isExclusive: false)
+    }
+
+    /// Opens a file for reading without creating or growing any file. The caller must be the file's only user.
+    static func readingInPlace(_ path: String) throws(SQLiteError) -> SQLiteDatabase {
+        guard FileTrace(path + "-wal") != nil else {
+            // An immutable database needs neither a WAL nor its index.
+            let escaped = String(
+                decoding: PercentText.encode(path.utf8, where: PercentText.isUnreserved), as: UTF8.self)
+            let flags = SQLITE_OPEN_READONLY | SQLITE_OPEN_URI | SQLITE_OPEN_FULLMUTEX
+            return try SQLiteDatabase(path: path, name: "file:\(escaped)?immutable=1", flags: flags, isExclusive: true)
+        }
+        let database = try SQLiteDatabase(
+            path: path, name: path, flags: SQLITE_OPEN_READWRITE | SQLITE_OPEN_FULLMUTEX, isExclusive: true)
+        // In exclusive locking mode, the WAL index is kept on the heap instead of in the -shm file.
+        try database.execute("PRAGMA locking_mode = EXCLUSIVE")
+        return database
+    }
+
+    /// - Parameter name: the path or URI that SQLite opens.
+    private init(path: String, name: String, flags: Int32, isExclusive: Bool) throws(SQLiteError) {
         self.path = path
+        self.isExclusive = isExclusive
         var opened: OpaquePointer?
-        let mode =
-            SQLITE_OPEN_READWRITE | SQLITE_OPEN_EXRESCODE | (isShared ? SQLITE_OPEN_FULLMUTEX : SQLITE_OPEN_NOMUTEX)
-        let code = unsafe sqlite3_open_v2(path, &opened, creating ? mode | SQLITE_OPEN_CREATE : mode, nil)
+        let code = unsafe sqlite3_open_v2(name, &opened, flags | SQLITE_OPEN_EXRESCODE, nil)
         guard code == SQLITE_OK, let opened = unsafe opened else {
             let error = unsafe Self.error(code, opened)
             unsafe sqlite3_close_v2(opened)

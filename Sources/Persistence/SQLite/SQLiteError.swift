@@ -18,8 +18,12 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
         case other
     }
 
+    /// SQLITE_IOERR_SHMSIZE: there is no space for the WAL index, which SQLite creates even to read.
+    private static let indexCannotGrow: Int32 = 4874
+
     var kind: Kind {
-        switch code & 0xff {
+        if code == Self.indexCannotGrow { return .full }
+        return switch code & 0xff {
         case 1, 11, 26: .damaged
         case 13: .full
         case 5, 6: .busy
@@ -34,5 +38,7 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
     /// What was read is not what was written.
     static func damaged(_ message: String) -> SQLiteError { SQLiteError(code: 11, message: message) }
 
-    var description: String { "\(message) (SQLite \(code))" }
+    var description: String {
+        "\(code == Self.indexCannotGrow ? "database or disk is full" : message) (SQLite \(code))"
+    }
 }

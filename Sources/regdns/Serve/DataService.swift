@@ -11,6 +11,8 @@ struct DataService: Service, ServerPart {
     let keeper: RegistryKeeper
     let start: RegistryKeeper.Start
     let settings: DataSettings
+    private let overruled: OverruledDataWatch
+    private let logger: Logger
 
     /// Reads the directory into the registry, which must be new.
     init(_ settings: DataSettings, registry: Registry, clock: RegistryClock, logger: Logger) throws(UserError) {
@@ -21,6 +23,11 @@ struct DataService: Service, ServerPart {
                 settings: .init(sync: settings.sync), logger: logger)
             try keeper.reserve()
             self.settings = settings
+            self.logger = logger
+            overruled = OverruledDataWatch(
+                loadedRevision: registry.revision, startTime: clock.unixMilliseconds(),
+                wasSealed: keeper.directory.wasSealed)
+            registry.addObserver(overruled)
             tell(registry, milliseconds: clock.monotonicMilliseconds() - began, logger)
         } catch {
             throw UserError(error, settings)
@@ -34,7 +41,7 @@ struct DataService: Service, ServerPart {
 
     private func tell(_ registry: Registry, milliseconds: Int64, _ logger: Logger) {
         logger.info(
-            "registrations were read from the data directory",
+            "loaded the data directory",
             metadata: [
                 "folder": "\(settings.directory)", "registrations": "\(start.entries)",
                 "removals": "\(start.tombstones)", "duration_ms": "\(milliseconds)",
@@ -43,22 +50,32 @@ struct DataService: Service, ServerPart {
             logger.error("\(damage)", metadata: ["folder": "\(settings.directory)"])
         }
         if start.refused > 0 {
-            logger.error("kept registrations find no room", metadata: ["registrations": "\(start.refused)"])
+            logger.error(
+                "dropped stored entries that exceed the registry limits",
+                metadata: ["registrations": "\(start.refused)"])
         }
         if let node = start.facts.node, node != registry.node {
             logger.warning(
-                "the data directory was another node's: its leases are counted by this one",
+                "the data directory belongs to a node with another name; taking over its leases",
                 metadata: ["before": "\(node)", "now": "\(registry.node)"])
         }
         if let layout = start.facts.layout, layout != Self.layout(of: registry) {
             logger.warning(
-                "the data directory was written with another --domain or --path-prefix: old names are not answered",
+                "the data directory has a different --domain or --path-prefix; the old names no longer resolve",
                 metadata: ["before": "\(layout)", "now": "\(Self.layout(of: registry))"])
         }
     }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown { await keeper.run() }
+        await cancelWhenGracefulShutdown {
+            await withDiscardingTaskGroup { group in
+                group.addTask { await keeper.run() }
+                while (try? await Task.sleep(for: .seconds(1))) != nil {
+                    overruled.report(directory: settings.directory, to: logger)
+                }
+            }
+            overruled.report(directory: settings.directory, to: logger)
+        }
     }
 
     /// Takes writes for the registry, and answers them when they are kept.
@@ -78,7 +95,8 @@ struct DataService: Service, ServerPart {
     var degradations: [OperationsDoor.Degradation] {
         var list: [OperationsDoor.Degradation] = []
         if let failure = keeper.failure {
-            list.append(.init(what: "data", why: "registrations cannot be kept, writes are refused: \(failure)"))
+            list.append(
+                .init(what: "data", why: "writes are refused because the data directory cannot be written: \(failure)"))
         }
         if let damage = start.damage { list.append(.init(what: "data", why: "\(damage)")) }
         return list
@@ -94,24 +112,24 @@ struct DataService: Service, ServerPart {
         }
         return [
             counter(
-                "groups", "Transactions written to the file of --data-dir, each with all writes that waited.",
+                "groups", "Transactions committed to the data directory. Each contains a batch of writes.",
                 counts.groups),
-            counter("rows", "Rows written to the file of --data-dir.", counts.rows),
-            counter("syncs", "Times that the disk of --data-dir was told to store what was written.", counts.syncs),
+            counter("rows", "Rows written to the data directory.", counts.rows),
+            counter("syncs", "Syncs of the write-ahead log to disk.", counts.syncs),
             counter(
-                "checkpoints", "Times that SQLite's log in --data-dir was copied into the file itself.",
+                "checkpoints", "Checkpoints of the write-ahead log into the database file.",
                 counts.checkpoints),
-            counter("failures", "Transactions that the disk of --data-dir did not take.", counts.failures),
+            counter("failures", "Transactions that could not be written to the data directory.", counts.failures),
             counter(
-                "waits_for_room", "Writes held up before they were applied, since too many waited for the disk.",
+                "waits_for_room", "Writes that were delayed because the queue for the disk was full.",
                 counts.waitsForRoom),
-            gauge("waiting", "Changed registrations and keys that wait to be written to --data-dir.", counts.waiting),
+            gauge("waiting", "Changed entries waiting to be written to the data directory.", counts.waiting),
             gauge(
-                "log_bytes", "Length of SQLite's log in --data-dir when it was last copied into the file, in bytes.",
+                "log_bytes", "Size of the write-ahead log at the last checkpoint, in bytes.",
                 counts.logBytes),
-            gauge("waiters", "Writes whose clients wait until the disk of --data-dir has them.", counts.waiters),
+            gauge("waiters", "Write requests waiting for their data to be persisted.", counts.waiters),
             gauge(
-                "failing", "1 while writes are refused since the disk of --data-dir fails, else 0.",
+                "failing", "1 while writes are refused because the data directory cannot be written, otherwise 0.",
                 keeper.failure == nil ? 0 : 1),
         ]
     }

@@ -48,7 +48,10 @@ final class DiscardRecorder: ServerPart {
             state.failure = nil
         }
         logger.warning(
-            "discarding entries that a peer deleted while this node was out of sync",
+            """
+            discarding entries that a peer deleted while this node was out of sync; to roll back a cluster, use \
+            'regdns restore'
+            """,
             metadata: ["entries": "\(entries.count)", "copy": "\(copy ?? "none (no --data-dir)")"])
         return true
     }
