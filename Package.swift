@@ -181,6 +181,8 @@ let package = Package(
         .target(
             name: "Catalogs",
             dependencies: ["JSON", "Basics", "RegistryStore", "YAML", .product(name: "Logging", package: "swift-log")]),
+        // The backup file format and the plan of a restore.
+        .target(name: "Backup", dependencies: ["Basics", "Cryptography", "JSON"]),
         // Registries elsewhere that services are written to.
         .target(
             name: "Publishing",
@@ -223,7 +225,7 @@ let package = Package(
                 "HTTPAdmin", "Dashboard",
                 "HTTPClient",
                 "HTTPServer", "EtcdAPI", "EtcdStore", "Eureka", "Cryptography", "Memberlist", "Persistence",
-                "Publishing", "RegistryClient", "Replication",
+                "Backup", "Publishing", "RegistryClient", "Replication",
                 "TLS", "Tokens", "RESP", "RedisStore", "TextFiles", "YAML",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
                 .product(name: "Logging", package: "swift-log"),

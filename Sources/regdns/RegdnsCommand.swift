@@ -31,7 +31,9 @@ struct RegdnsCommand: AsyncParsableCommand {
             CommandGroup(
                 name: "Monitoring",
                 subcommands: [StatusCommand.self, ReadyCommand.self, TopCommand.self, MembersCommand.self]),
-            CommandGroup(name: "Data", subcommands: [ExportCommand.self, ImportCommand.self]),
+            CommandGroup(
+                name: "Data",
+                subcommands: [BackupCommand.self, RestoreCommand.self, ExportCommand.self, ImportCommand.self]),
             CommandGroup(name: "Security", subcommands: [KeygenCommand.self, TokenCommand.self, KeysCommand.self]),
         ])
 }

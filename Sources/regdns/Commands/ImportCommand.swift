@@ -1,4 +1,5 @@
 import ArgumentParser
+import Backup
 import Basics
 import JSON
 import Persistence
@@ -7,23 +8,28 @@ import RegistryStore
 /// `regdns import`: what `export` has written, into a server.
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "import", abstract: "Read registrations, definitions and keys from JSON lines.",
+        commandName: "import", abstract: "Load a file written by 'regdns export' into one namespace.",
         discussion: """
-            What is there already is replaced where it differs; nothing is deleted. An import that was interrupted is \
-            run again, and goes on from there. Lines that are refused are told at the end, with exit status 1.
-            Nobody renews the leases of what was imported: it ends when they do, unless the services register again by \
-            themselves. --lease never lets it stay until it is deleted.
+            Existing entries are replaced where they differ, and nothing is deleted. To resume an interrupted import, \
+            run it again. Refused lines are listed at the end, and the exit status is then 1.
+
+            Imported entries with a lease expire unless their services renew them. Use --lease never to make them \
+            permanent. With the operator token, --namespace selects the namespace.
+
+            Examples:
+              regdns import registry.jsonl --dry-run
+              regdns export --server old:8080 | regdns import --server new:8080
             """)
 
     @Argument(
-        help: ArgumentHelp("What to read (default: standard input).", valueName: "FILE"), completion: .file())
+        help: ArgumentHelp("File to read (default: standard input).", valueName: "FILE"), completion: .file())
     var file: String?
 
-    @Flag(name: .customLong("dry-run"), help: "Say what would be done, and do nothing.") var isDry = false
+    @Flag(name: .customLong("dry-run"), help: "Show what would change, without changing anything.") var isDry = false
 
     @Option(
         help: ArgumentHelp(
-            "Of all that has a lease in the file: a duration, or never to let it stay (default: as in the file).",
+            "Replace every lease in the file with this duration, or with never to make the entries permanent.",
             valueName: "DURATION"))
     var lease: String?
 
@@ -48,7 +54,7 @@ struct ImportCommand: AsyncParsableCommand {
         let hasTransferAPI = try await RegistryDump(api, server, hasSources: true).run { entry in
             let trace = entry.trace
             present[trace.identity] = trace.content
-            progress.show("looking at what is there: \(present.count) entries")
+            progress.show("reading the server: \(present.count) entries")
         }
         let isDry = isDry
         let upload = EntryUpload(server: server, hasTransferAPI: hasTransferAPI)
@@ -89,7 +95,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func unreadable(_ failure: StreamFile.Failure) -> UserError {
         UserError(
-            what: place, why: "cannot be read: \(failure.why)", remedy: "name a file that 'regdns export' has written")
+            what: place, why: "cannot be read: \(failure.why)", remedy: "check the path and permissions")
     }
 
     private func readHeader(_ lines: inout LineReader) async throws(UserError) {
@@ -104,17 +110,21 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let location = "\(place):\(line?.number ?? 1)"
         let header = line?.text.flatMap { try? JSONValue.parse($0) }
+        guard header?.member("format")?.stringValue != BackupHeader.format else {
+            throw UserError(
+                what: place, why: "is a backup, not an export file", remedy: "load it with 'regdns restore'")
+        }
         guard header?.member("format")?.stringValue == TransferEntry.Header.format else {
             throw UserError(
                 what: location, why: "expected \(String(decoding: TransferEntry.Header.line, as: UTF8.self))",
-                remedy: "name a file that 'regdns export' has written")
+                remedy: "use a file written by 'regdns export'")
         }
         guard header?.member("version")?.int64Value == Int64(TransferEntry.Header.version) else {
             throw UserError(
                 what: location,
-                why: "its format has version \(header?.member("version")?.line ?? "none"), expected "
+                why: "the file has format version \(header?.member("version")?.line ?? "none"), expected "
                     + "\(TransferEntry.Header.version)",
-                remedy: "import it with the version of regdns that has written it")
+                remedy: "use the version of regdns that wrote it")
         }
     }
 
@@ -125,8 +135,8 @@ struct ImportCommand: AsyncParsableCommand {
             duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
         else {
             throw UserError(
-                what: "--lease", why: "\(PlainText.quoted(lease)) is not a duration of whole seconds",
-                remedy: "write one like 30s or 1m30s, or never")
+                what: "--lease", why: "\(PlainText.quoted(lease)) is not a duration in whole seconds",
+                remedy: "use a value such as 30s or 1m30s, or never")
         }
         return .seconds(duration.components.seconds)
     }
@@ -134,7 +144,7 @@ struct ImportCommand: AsyncParsableCommand {
     // MARK: Telling
 
     private func interrupted(_ error: any Error) -> any Error {
-        let again = "then run the same command again: it goes on from here"
+        let again = "then run the same command again to resume"
         switch error {
         case let error as StreamFile.Failure: return unreadable(error)
         case let error as UserError:
@@ -149,7 +159,7 @@ struct ImportCommand: AsyncParsableCommand {
         case .table:
             let counts = RegistryImport.Outcome.allCases.filter { count($0) > 0 }.map { "\(count($0)) \($0.rawValue)" }
             let what = counts.isEmpty ? "no entries" : counts.joined(separator: ", ")
-            StandardStreams.print(isDry ? "would be: \(what)" : what)
+            StandardStreams.print(isDry ? "dry run: \(what)" : what)
         case .json:
             let counts = RegistryImport.Outcome.allCases.map { ($0.rawValue, JSONValue.integer(count($0))) }
             let refusals = summary.refusals.map { refusal in
@@ -168,8 +178,8 @@ struct ImportCommand: AsyncParsableCommand {
         if more > 0 { StandardStreams.complain("regdns: \(place): \(more) more lines were refused") }
         if summary.leases > 0, !isDry {
             StandardStreams.complain(
-                "regdns: \(summary.leases) of them have a lease, and end with it unless their services renew it; "
-                    + "'--lease never' lets them stay")
+                "regdns: imported entries with a lease: \(summary.leases); they expire unless their services renew them, "
+                    + "or you import them with '--lease never'")
         }
     }
 }

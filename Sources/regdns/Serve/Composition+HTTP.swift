@@ -36,10 +36,10 @@ extension Composition {
         for (method, pattern, operation) in ofConsul.routes {
             routes.add(method, pattern, catalogs?.hearing(operation, at: pattern) ?? operation)
         }
-        TransferAPI(
-            registry: registry, writer: writer, wide: etcd.own.wide, consul: consul.door, leases: leases, clock: clock
-        )
-        .addRoutes(to: &routes)
+        let transfer = TransferAPI(
+            registry: registry, writer: writer, wide: etcd.own.wide, consul: consul.door, leases: leases, clock: clock)
+        transfer.addRoutes(to: &routes)
+        BackupAPI(transfer: transfer, isOpen: settings.access.isOpen).addRoutes(to: &routes)
         operations.addRoutes(to: &routes)
         LookupDoor(explain: ExplainedLookup(dns: dns).document).addRoutes(to: &routes)
         DescriptionDoor().addRoutes(to: &routes)

@@ -37,6 +37,7 @@ final class HTTPPart: Service, ServerPart {
         self.tls = tls
         var limits = HTTPLimits()
         limits.bodyBytesByPath[TransferAPI.importPath[...]] = TransferAPI.importBodyLimit
+        limits.bodyBytesByPath[BackupAPI.restorePath[...]] = BackupAPI.restoreBodyLimit
         // A client that connects before it has something to ask has as long as it had for its first request.
         limits.undecidedTimeout = limits.headTimeout
         self.limits = limits

@@ -15,7 +15,7 @@ struct EntryUpload: Sendable {
     /// Why the server would reject the entry, as far as the client can tell without sending it.
     func refusal(of entry: TransferEntry, isDry: Bool) -> String? {
         if !hasTransferAPI, Self.needsTransferAPI(entry) {
-            return "this server cannot store all of the entry; upgrade the server"
+            return "the server is too old to store every field of this entry; upgrade the server"
         }
         guard isDry else { return nil }
         switch entry.kind {

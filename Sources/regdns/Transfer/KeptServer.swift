@@ -63,7 +63,7 @@ struct KeptServer: Sendable {
             for object in splitter.feed(Array(piece.readableBytesView)) {
                 guard let json = try? JSONValue.parse(object) else {
                     let reply = HTTPReply(status: Int(head.status.code), headers: head.headers, body: [])
-                    throw UserError(link.unexpected(reply, "has something that is no JSON"))
+                    throw UserError(link.unexpected(reply, "contains invalid JSON"))
                 }
                 try await take(json)
             }

@@ -28,12 +28,7 @@ struct NamespaceExport {
         let outsideKeys = outside.map { Self.entries($0, namespace) } ?? []
         let directories = Keyspace.explicitDirectories(in: outside ?? registry, of: namespace)
 
-        for entry in definitions {
-            let text = registry.value(of: entry)
-            // A client of the external store may have written anything there.
-            guard case .object? = TransferEntry.parseDefinition(text) else { continue }
-            try await take(TransferEntry(kind: .definition(service: KeyLayout.decode(entry.key), text: text)))
-        }
+        for entry in definitions.compactMap(definition) { try await take(entry) }
         for node in ofConsul.compactMap(consul.exportedNode) { try await take(TransferEntry(kind: .consulNode(node))) }
         for session in ofConsul.compactMap(consul.exportedSession) {
             try await take(TransferEntry(kind: .consulSession(session)))
@@ -51,6 +46,13 @@ struct NamespaceExport {
         }
     }
 
+    /// Nil if the value is not a JSON object: a client of the external store may have written anything there.
+    func definition(_ entry: Entry) -> TransferEntry? {
+        let text = registry.value(of: entry)
+        guard case .object? = TransferEntry.parseDefinition(text) else { return nil }
+        return TransferEntry(kind: .definition(service: KeyLayout.decode(entry.key), text: text))
+    }
+
     private func instancesAndKeys(_ entries: [Entry], _ take: (TransferEntry) async throws -> Void) async throws {
         for entry in entries where entry.storedValue == nil && (includesSources || !entry.isFromCatalog) {
             if let instance = try await instance(entry) { try await take(instance) }
@@ -63,7 +65,7 @@ struct NamespaceExport {
     }
 
     /// Whether the etcd store derived the key from an instance, for CoreDNS.
-    private func isAlias(_ entry: Entry) -> Bool {
+    func isAlias(_ entry: Entry) -> Bool {
         registry.isMirror && entry.content == .opaque && SkyDNSMessage.aliasedKey(registry.value(of: entry)) != nil
     }
 
@@ -87,7 +89,7 @@ struct NamespaceExport {
     // MARK: Instances
 
     /// Nil if the instance has expired since it was listed.
-    private func instance(_ entry: Entry) async throws -> TransferEntry? {
+    func instance(_ entry: Entry) async throws -> TransferEntry? {
         guard let registration = entry.registration, let instance = registration.instance else { return nil }
         var details = InstanceDetails()
         // An imported instance does not belong to the source that discovered it.
@@ -151,7 +153,7 @@ struct NamespaceExport {
 
 extension Entry {
     /// Whether the value names an instance ID that another entry holds.
-    fileprivate var hasLostItsID: Bool { derivedIdentity != nil && registration?.instance?.id.isEmpty == false }
+    var hasLostItsID: Bool { derivedIdentity != nil && registration?.instance?.id.isEmpty == false }
 }
 
 extension InstanceAttributes {

@@ -33,7 +33,8 @@ struct RegistryDump {
             try await readOtherAPIs(take)
         } else if !isComplete {
             throw UserError(
-                .refused, what: "the server", why: "stopped before it had sent all entries", remedy: "try again")
+                .refused, what: "the server", why: "ended the response before the last entry",
+                remedy: "check the server's log and try again")
         }
         return hasTransferAPI
     }

@@ -119,7 +119,7 @@ struct RegistryImport {
     /// Nil for a line without an entry, or with a broken one.
     private mutating func read(_ line: LineReader.Line) -> TransferEntry? {
         guard let text = line.text else {
-            summary.add(Refusal(line: line.number, why: "has more than \(LineReader.octetsMax) bytes"))
+            summary.add(Refusal(line: line.number, why: "the line is longer than \(LineReader.octetsMax) bytes"))
             return nil
         }
         if line.isBlank || text == TransferAPI.endLine { return nil }

@@ -1,9 +1,11 @@
 import Dispatch
 import Glibc
+import Persistence
 
 // SAFETY: `open`, `rename` and `unlink` read their paths, strings that live through the call; `read` writes at most
 // `buffer.count` octets into `buffer`, and `count` is set to what it has written; `write` reads at most as many octets
-// as the array has left, which lives through the call. Descriptors are closed once, by `deinit`.
+// as the array has left, which lives through the call. Descriptors are closed once, by `deinit`. The
+// result of `realpath` is a C string that is copied and then freed once.
 
 /// A file, or a standard stream, that is read or written piece by piece, whatever its length.
 @safe final class StreamFile: Sendable {
@@ -41,12 +43,24 @@ import Glibc
     /// For this user alone. An ordinary file gets its name in `finish`, so that nobody finds half of it; what stands in
     /// its place until then stays.
     static func writing(_ path: String) throws(Failure) -> StreamFile {
+        let path = linkTarget(of: path) ?? path
         var status = stat()
         let isPlain = unsafe lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
         let new = isPlain ? "\(path).new-\(getpid())" : path
-        let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
+        // A leftover temporary file may have other permissions, or be a symbolic link.
+        if isPlain { _ = unsafe unlink(new) }
+        let descriptor = unsafe open(new, O_WRONLY | O_CREAT | O_CLOEXEC | (isPlain ? O_EXCL : O_TRUNC), 0o600)
         guard descriptor >= 0 else { throw .now }
         return StreamFile(descriptor, isOwn: true, names: isPlain ? (new, path) : nil)
+    }
+
+    /// The regular file that a path resolves to. Links such as `/dev/stdout` name an open stream and are not followed.
+    private static func linkTarget(of path: String) -> String? {
+        guard !path.hasPrefix("/dev/"), !path.hasPrefix("/proc/"), FileTrace(path)?.kind == .file,
+            let resolved = unsafe realpath(path, nil)
+        else { return nil }
+        defer { unsafe free(resolved) }
+        return unsafe String(cString: resolved)
     }
 
     /// Creates a file with mode 0600. Fails if anything exists at `path`, even a dangling symbolic link.
@@ -95,6 +109,9 @@ import Glibc
     func finish() throws(Failure) {
         guard let names else { return }
         guard fsync(descriptor) == 0, unsafe rename(names.new, names.final) == 0 else { throw .now }
+        // Makes the rename durable. A directory that cannot be opened for reading cannot be synced.
+        let directory = names.final.lastIndex(of: "/").map { String(names.final[...$0]) } ?? "."
+        _ = OpenFile(directory, creating: false)?.sync()
     }
 
     /// Leaves nothing of a file that did not become whole.

@@ -87,7 +87,7 @@ struct TransferAPI: Sendable {
     }
 
     /// The registration that an instance line describes.
-    private static func registration(of entry: TransferEntry, _ details: InstanceDetails?) throws(APIError)
+    static func registration(of entry: TransferEntry, _ details: InstanceDetails?) throws(APIError)
         -> Registration
     {
         let plain = try ImportedInstance.registration((entry.body ?? .null).serialized(), isPlain: details == nil)

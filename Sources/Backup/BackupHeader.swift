@@ -1,0 +1,50 @@
+import JSON
+
+/// The first line of a backup file.
+package struct BackupHeader: Hashable, Sendable {
+    package static let format = "regdns backup"
+    package static let version = 1
+
+    /// When the snapshot was taken, in RFC 3339 format.
+    package let created: String
+    /// The node that took the snapshot.
+    package let node: String
+    /// False if the backup is limited to one namespace.
+    package let hasAllNamespaces: Bool
+
+    package init(created: String, node: String, hasAllNamespaces: Bool) {
+        self.created = created
+        self.node = node
+        self.hasAllNamespaces = hasAllNamespaces
+    }
+
+    init(line: [UInt8]) throws(BackupFormatError) {
+        let json = try? JSONValue.parse(line)
+        let format = json?.member("format")?.stringValue
+        guard let json, format == Self.format else { throw .notABackup(format: format) }
+        let version = json.member("version")?.int64Value
+        if let version, version != Int64(Self.version) { throw .unsupportedVersion(version) }
+        guard version != nil, let created = json.member("created")?.stringValue,
+            let node = json.member("node")?.stringValue, let hasAll = json.member("all_namespaces")?.boolValue
+        else { throw .corrupted(line: 1, reason: "the header is incomplete") }
+        self.init(created: created, node: node, hasAllNamespaces: hasAll)
+    }
+
+    var line: [UInt8] {
+        JSONValue.object([
+            ("format", .string(Self.format)), ("version", .number("\(Self.version)")), ("created", .string(created)),
+            ("node", .string(node)), ("all_namespaces", .bool(hasAllNamespaces)),
+        ]).serialized()
+    }
+}
+
+/// Why a file is not a complete, intact backup.
+package enum BackupFormatError: Error, Hashable, Sendable {
+    /// `format` is the format that the first line names instead, if any.
+    case notABackup(format: String?)
+    case unsupportedVersion(Int64)
+    /// The trailer is missing.
+    case truncated
+    /// `line` is 1-based, or nil if the damage cannot be located.
+    case corrupted(line: Int?, reason: String)
+}

@@ -1,0 +1,77 @@
+import JSON
+
+/// One change that a restore asks the server to make.
+package enum RestoreOperation: Hashable, Sendable {
+    /// Writes the entry on this line of the backup.
+    case put(line: [UInt8])
+    case delete(EntryID)
+
+    /// The most operations in one request.
+    package static let batchLimit = 256
+    /// The largest request body: room for the store's largest value, even if every byte has to be escaped twice.
+    package static let bodyLimit = 16 << 20
+
+    /// The body of a restore request. A line is sent as a string so that its bytes and nesting depth stay the same.
+    package static func encode(_ operations: [RestoreOperation]) -> [UInt8] {
+        let items = operations.map { operation -> JSONValue in
+            switch operation {
+            case .put(let line): .object([("put", .string(String(decoding: line, as: UTF8.self)))])
+            case .delete(let id): .object([("delete", id.json)])
+            }
+        }
+        return JSONValue.object([("operations", .array(items))]).serialized()
+    }
+
+    /// Nil if the body is malformed or has more than `batchLimit` operations.
+    package static func decode(_ body: [UInt8]) -> [RestoreOperation]? {
+        guard let items = (try? JSONValue.parse(body))?.member("operations")?.arrayValue, items.count <= batchLimit
+        else { return nil }
+        let operations = items.compactMap { item -> RestoreOperation? in
+            switch (item.member("put"), item.member("delete")) {
+            case (.string(let line)?, nil): .put(line: Array(line.utf8))
+            case (nil, let id?): EntryID(id).map { .delete($0) }
+            default: nil
+            }
+        }
+        return operations.count == items.count ? operations : nil
+    }
+}
+
+/// What the server did with one operation, or would do in a dry run.
+package struct RestoreResult: Hashable, Sendable {
+    package enum Status: String, Sendable {
+        case ok
+        /// The entry on the server is one that a restore never touches.
+        case skipped
+        case failed
+    }
+
+    package let status: Status
+    /// Why the operation was skipped or failed, or a warning about one that succeeded.
+    package let reason: String?
+
+    package init(_ status: Status, reason: String? = nil) {
+        self.status = status
+        self.reason = reason
+    }
+
+    /// The body of a restore response, with one result per operation.
+    package static func encode(_ results: [RestoreResult]) -> [UInt8] {
+        let items = results.map { result -> JSONValue in
+            var fields: [(String, JSONValue)] = [("status", .string(result.status.rawValue))]
+            if let reason = result.reason { fields.append(("reason", .string(reason))) }
+            return .object(fields)
+        }
+        return JSONValue.object([("results", .array(items))]).serialized()
+    }
+
+    /// Nil if the body is malformed or does not have `count` results.
+    package static func decode(_ body: [UInt8], count: Int) -> [RestoreResult]? {
+        guard let items = (try? JSONValue.parse(body))?.member("results")?.arrayValue else { return nil }
+        let results = items.compactMap { item -> RestoreResult? in
+            guard let status = item.member("status")?.stringValue.flatMap({ Status(rawValue: $0) }) else { return nil }
+            return RestoreResult(status, reason: item.member("reason")?.stringValue)
+        }
+        return items.count == count && results.count == count ? results : nil
+    }
+}

@@ -1,0 +1,155 @@
+package import HTTPServer
+package import JSON
+package import RegistryStore
+
+/// Consul's state as `regdns backup` reads it and `regdns restore` writes it.
+extension ConsulDoor {
+    // MARK: Keys
+
+    /// The store's namespace for a tenant's KV values.
+    package func kvNamespace(of tenant: Namespace) -> Namespace { keys.namespace(of: tenant) }
+
+    /// The flags and lock index of a KV key in a snapshot, and whether a session holds it.
+    package static func attributes(
+        ofKV key: [UInt8], in tenant: Namespace, _ snapshot: RegistrySnapshot
+    ) -> (stored: JSONValue?, isLocked: Bool) {
+        guard let name = KeyValues.name(ofKey: key),
+            let entry = snapshot.entry(namespace: tenant.with(.consul), key: KeyValues.attributesKey(of: name))
+        else { return (nil, false) }
+        let attributes = KeyAttributes(entry)
+        return (attributes.stored, attributes.session != nil)
+    }
+
+    /// The intents that restore the attributes of a KV key, or remove them if the key is being deleted. A session in
+    /// `saved` is ignored. Returns nil if a session holds the key.
+    package func attributeIntents(
+        ofKV key: [UInt8], restoring saved: JSONValue?, isDeleting: Bool, in tenant: Namespace
+    ) -> [Intent]? {
+        guard let name = KeyValues.name(ofKey: key) else { return [] }
+        var attributes = keys.attributes(of: name, tenant)
+        guard attributes.session == nil else { return nil }
+        let saved = KeyAttributes(stored: saved)
+        attributes.flags = saved.flags
+        // Clients use the lock index as a fencing token, so it never goes back while the key exists.
+        attributes.lockIndex = isDeleting ? 0 : max(attributes.lockIndex, saved.lockIndex)
+        return attributes.intents(KeyValues.attributesKey(of: name), in: tenant)
+    }
+
+    // MARK: Services
+
+    /// A service from a backup, ready to be written.
+    package struct RestoredService: Sendable {
+        package let registration: Registration
+        /// Starts and stops the timers of its TTL checks.
+        package let checkIntents: [Intent]
+        /// Set if a check that was probed before will not be probed.
+        package let warning: String?
+    }
+
+    /// Prepares a service from a backup. Checks that still exist keep their current status.
+    ///
+    /// The file cannot authorize a probe of loopback or of a host name. Such a check is probed only if the same probe
+    /// is already authorized, or if the client could register it: on the machine of the service's own node.
+    package func restoredService(
+        _ saved: Registration, isLocalClient: Bool, in namespace: Namespace
+    ) throws(APIError) -> RestoredService {
+        guard let instance = saved.instance, var record = ServiceRecord(importing: instance) else {
+            throw APIError(.badRequest, "Invalid Consul service", detail: "extra: expected a valid Node, ID and Checks")
+        }
+        try Check.checkCount(record.checks.count)
+        for check in record.checks { try checkBeats(check) }
+        let savedHealth = (record.checks.status, record.isNodeCritical)
+        let current = changes.record(ofService: record.storeID, in: namespace)?.checks ?? []
+        record.checks = record.checks.keepingStatus(of: current)
+        record.isNodeCritical = changes.node(record.node, in: namespace)?.checks.status == .critical
+        let unauthorized = authorizeProbes(of: &record, current: current, isLocalClient: isLocalClient, in: namespace)
+
+        var registration = saved
+        var status = instance.status
+        if savedHealth != (record.checks.status, record.isNodeCritical) {
+            let derived = record.registration
+            (status, registration.weight) = (derived.instance?.status ?? status, derived.weight)
+        }
+        registration.instance = InstanceAttributes(
+            service: instance.service, id: instance.id, tags: instance.tags, status: status,
+            endpointType: instance.endpointType, endpoint: instance.endpoint, metadata: instance.metadata,
+            extra: record.extra.serialized(), origin: instance.origin)
+        let intents = changes.beats(
+            record.checks.idsWithNewTTL(comparedTo: current), node: record.node, service: record.storeID, from: current,
+            to: record.checks, in: namespace)
+        let warning = unauthorized.map {
+            "check \"\($0)\" targets loopback or a host name and will not be probed; register the service again, or "
+                + "run the restore on node \(record.node) through its loopback address"
+        }
+        return RestoredService(registration: registration, checkIntents: intents, warning: warning)
+    }
+
+    /// Replaces every claim of a local registrant. Returns the ID of a check whose claim could not be confirmed.
+    private func authorizeProbes(
+        of record: inout ServiceRecord, current: [Check], isLocalClient: Bool, in namespace: Namespace
+    ) -> String? {
+        var unauthorized: String?
+        let currentByID = current.byID
+        for (index, saved) in record.checks.enumerated()
+        where saved.needsLocalRegistrant && CheckRegistrants.claimsLocal(saved) {
+            var check = saved
+            if isLocalClient, record.node == agent.node {
+                changes.registrants.markLocal(&check, of: record, in: namespace)
+            } else if let same = currentByID[check.id], same.hasSameProbe(as: check) {
+                check.registrant = same.registrant
+            } else {
+                check.registrant = CheckRegistrants.remote
+            }
+            if check.registrant == CheckRegistrants.remote { unauthorized = check.id }
+            record.checks[index] = check
+        }
+        return unauthorized
+    }
+
+    // MARK: Nodes
+
+    /// Writes a node from a backup. Checks that still exist keep their current status.
+    package func restoreNode(_ value: JSONValue, isDryRun: Bool, in namespace: Namespace) async throws(APIError) {
+        guard let saved = NodeRecord(stored: value), !saved.name.isEmpty,
+            saved.checks.count == value.member("Checks")?.arrayValue?.count ?? 0
+        else { throw APIError(.badRequest, "Invalid Consul node", detail: "expected a name in Node, and valid Checks") }
+        guard !isDryRun else { return }
+        let started = saved.checks.idsWithNewTTL(comparedTo: changes.node(saved.name, in: namespace)?.checks ?? [])
+        try await changes.change(node: saved.name, in: namespace, beats: started) { current in
+            var node = saved
+            node.checks = saved.checks.keepingStatus(of: current?.checks ?? [])
+            return node
+        }
+    }
+
+    /// Deletes a node's record and checks. Unlike a catalog deregistration, this keeps the services on the node.
+    package func pruneNode(_ name: String, in namespace: Namespace) async throws(APIError) {
+        guard let node = changes.node(name, in: namespace) else { return }
+        if !node.checks.isEmpty {
+            // Otherwise a critical node check would keep the remaining services unhealthy.
+            try await changes.change(node: name, in: namespace, beats: []) { _ in
+                NodeRecord(name: node.name, address: node.address)
+            }
+        }
+        try await changes.apply([.delete(namespace: namespace.with(.consul), key: NodeRecord.key(of: name))])
+    }
+}
+
+extension [Check] {
+    /// These checks, with the status and output of the current check that has the same ID and probe.
+    fileprivate func keepingStatus(of current: [Check]) -> [Check] {
+        let currentByID = current.byID
+        return map { saved in
+            guard let same = currentByID[saved.id], same.hasSameProbe(as: saved) else { return saved }
+            var check = saved
+            (check.status, check.output) = (same.status, same.output)
+            return check
+        }
+    }
+
+    /// The checks whose TTL timer has to start or stop. A restore is not a heartbeat for the others.
+    fileprivate func idsWithNewTTL(comparedTo current: [Check]) -> [String] {
+        let currentByID = current.byID
+        return filter { $0.ttl != currentByID[$0.id]?.ttl }.map(\.id)
+    }
+}

@@ -1,0 +1,17 @@
+import Backup
+
+/// An entry line of a backup: an export line that describes a permanent entry.
+struct BackupEntry: Sendable {
+    let id: EntryID
+    let entry: TransferEntry
+
+    init(line: [UInt8]) throws(TransferEntry.Fault) {
+        let entry = try TransferEntry(line: line)
+        let (field, names) = entry.identity
+        guard entry.lease == .never, let kind = EntryID.Kind(rawValue: field), let name = names.first else {
+            throw .expected("a permanent entry, not a leased entry or a session")
+        }
+        id = EntryID(kind, name: name, instance: names.dropFirst().first ?? [])
+        self.entry = entry
+    }
+}

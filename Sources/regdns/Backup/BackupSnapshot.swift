@@ -1,0 +1,79 @@
+import Consul
+import EtcdAPI
+import JSON
+import RegistryStore
+
+/// Lists the permanent entries of a snapshot in the order in which a restore writes them.
+struct BackupSnapshot: Sendable {
+    private let registry: Registry
+    private let consul: ConsulDoor
+    private let clock: RegistryClock
+    private let snapshot: RegistrySnapshot
+    /// The keys of an etcd store outside the path prefix; nil for other stores.
+    private let outside: RegistrySnapshot?
+
+    init(_ registry: Registry, outside: Registry?, consul: ConsulDoor, clock: RegistryClock) {
+        self.registry = registry
+        self.consul = consul
+        self.clock = clock
+        snapshot = registry.snapshot()
+        self.outside = outside?.snapshot()
+    }
+
+    /// The default namespace and every namespace that has entries.
+    var tenants: [Namespace] {
+        let others = Set(snapshot.namespaces.filter { $0.kind != nil }.map { $0.with(.registrations) })
+        return [.default] + others.subtracting([.default]).sorted()
+    }
+
+    func forEachEntry(in tenant: Namespace, _ body: (TransferEntry) async throws -> Void) async throws {
+        let export = NamespaceExport(
+            registry: registry, outside: nil, consul: consul, namespace: tenant, includesSources: false, clock: clock)
+        let outside = tenant == .default ? self.outside : nil
+        let directories = (outside ?? snapshot).entries(in: tenant.with(.directories)).compactMap {
+            ExplicitDirectory($0)
+        }
+        let hasExpiringDirectory = directories.contains { $0.expires }
+        func expires(_ path: [UInt8]) -> Bool {
+            hasExpiringDirectory
+                && ExplicitDirectory.expires(path) {
+                    (outside ?? snapshot).entry(namespace: tenant.with(.directories), key: $0)
+                }
+        }
+        func permanent(_ namespace: Namespace, in snapshot: RegistrySnapshot) -> [Entry] {
+            snapshot.entries(in: namespace).filter { $0.lease == nil && !$0.isFromCatalog && !expires($0.key) }
+        }
+
+        for definition in snapshot.entries(in: tenant.with(.definitions)).compactMap(export.definition) {
+            try await body(definition)
+        }
+        for node in snapshot.entries(in: tenant.with(.consul)).compactMap(consul.exportedNode) {
+            try await body(TransferEntry(kind: .consulNode(node)))
+        }
+        for directory in directories where !expires(directory.path) {
+            try await body(TransferEntry(kind: .directory(directory.path)))
+        }
+        // The entry written last holds a contested instance ID, so those that lost one come first.
+        let entries = permanent(tenant, in: snapshot)
+        for entry in entries.filter(\.hasLostItsID) + entries.filter({ !$0.hasLostItsID }) {
+            if entry.storedValue == nil {
+                if let instance = try await export.instance(entry) { try await body(instance) }
+            } else if !export.isAlias(entry), !ConsulDoor.isKV(entry.key) {
+                try await body(key(entry))
+            }
+        }
+        for entry in outside.map({ permanent(tenant, in: $0) }) ?? []
+        where !entry.key.starts(with: registry.layout.prefixBytes) && !ConsulDoor.isKV(entry.key) {
+            try await body(key(entry))
+        }
+        for entry in permanent(consul.kvNamespace(of: tenant), in: snapshot) where ConsulDoor.isKV(entry.key) {
+            let attributes = ConsulDoor.attributes(ofKV: entry.key, in: tenant, snapshot)
+            if !attributes.isLocked { try await body(key(entry, attributes: attributes.stored)) }
+        }
+    }
+
+    private func key(_ entry: Entry, attributes: JSONValue? = nil) -> TransferEntry {
+        TransferEntry(
+            kind: .key(TransferEntry.Key(key: entry.key, value: registry.value(of: entry), consul: attributes)))
+    }
+}

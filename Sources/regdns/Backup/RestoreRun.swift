@@ -1,0 +1,90 @@
+import Backup
+import Glibc
+
+/// Carries out the plans of a restore against one server, and shows the progress on standard error.
+struct RestoreRun {
+    /// The time between progress lines when standard error is not a terminal.
+    private static let logInterval: Duration = .seconds(5)
+
+    private let client: BackupClient
+    private let progress = ProgressLine()
+    private var nextLogTime = ContinuousClock.now
+    private(set) var plans: [RestorePlan]
+
+    init(client: BackupClient, plans: [RestorePlan]) {
+        self.client = client
+        self.plans = plans
+    }
+
+    func count(_ outcome: RestorePlan.Outcome) -> Int { plans.reduce(0) { $0 + $1.count(outcome) } }
+
+    /// Compares the backup with the server and has the server validate every step. Changes nothing.
+    mutating func prepare() async throws {
+        defer { progress.clear() }
+        let client = self.client
+        for index in plans.indices {
+            let namespace = plans[index].namespace
+            try await client.download(namespace: namespace) { line, isEntry in
+                guard isEntry else { return }
+                progress.show("comparing namespace \(namespace)")
+                plans[index].compare(try Self.id(of: line), line: line)
+            }
+        }
+        try await send(RestorePlan.Phase.allCases, isDryRun: true)
+    }
+
+    private static func id(of line: [UInt8]) throws(UserError) -> EntryID {
+        do throws(TransferEntry.Fault) {
+            return try BackupEntry(line: line).id
+        } catch {
+            throw UserError(
+                .refused, what: "an entry from the server", why: error.why,
+                remedy: "use the same version of regdns as the server")
+        }
+    }
+
+    mutating func apply() async throws(UserError) {
+        defer { progress.clear() }
+        try await send(RestorePlan.Phase.allCases, isDryRun: false)
+        // Pruning may have freed the quota that a write needed.
+        if count(.failed) > 0, count(.deleted) > 0 { try await send([.write], onlyFailed: true, isDryRun: false) }
+    }
+
+    private mutating func send(
+        _ phases: [RestorePlan.Phase], onlyFailed: Bool = false, isDryRun: Bool
+    ) async throws(UserError) {
+        var requests: [(plan: Int, batch: [Int])] = []
+        for phase in phases {
+            for index in plans.indices {
+                requests += plans[index].batches(phase, onlyFailed: onlyFailed).map { (plan: index, batch: $0) }
+            }
+        }
+        let total = requests.reduce(0) { $0 + $1.batch.count }
+        var done = 0
+        nextLogTime = .now + Self.logInterval
+        for (index, batch) in requests {
+            let operations = batch.map { plans[index].steps[$0].operation }
+            do throws(UserError) {
+                let results = try await client.send(operations, to: plans[index].namespace, isDryRun: isDryRun)
+                plans[index].record(results, for: batch)
+            } catch {
+                guard !isDryRun else { throw error }
+                throw UserError(
+                    error.status, what: error.what, why: error.why,
+                    remedy: "the restore stopped after \(done) of \(total) entries, so fix the cause and run it again")
+            }
+            done += batch.count
+            showProgress(done, of: total, isDryRun: isDryRun)
+        }
+    }
+
+    private mutating func showProgress(_ done: Int, of total: Int, isDryRun: Bool) {
+        let text = "\(isDryRun ? "validating" : "restoring"): \(done) of \(total) entries (\(done * 100 / total)%)"
+        if TerminalDevice.isTerminal(STDERR_FILENO) {
+            progress.show(always: done == total, text)
+        } else if ContinuousClock.now >= nextLogTime || (done == total && !isDryRun) {
+            nextLogTime = .now + Self.logInterval
+            StandardStreams.complain(text)
+        }
+    }
+}

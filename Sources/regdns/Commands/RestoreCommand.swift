@@ -1,0 +1,91 @@
+import ArgumentParser
+import Backup
+import Glibc
+
+/// `regdns restore`: writes a backup to a running server.
+struct RestoreCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore", abstract: "Restore a backup to a running server or cluster.",
+        discussion: """
+            The whole file is validated before anything is written. Entries are written as new versions, so a restore \
+            through one node takes effect on every node. Leased and discovered instances, sessions and locks are never \
+            changed. Use --namespace to restore one namespace of the backup. It is safe to run a restore again.
+
+            Examples:
+              regdns restore registry.backup --dry-run
+              regdns restore registry.backup --token-file operator.token
+              gunzip -c registry.backup.gz | regdns restore - --prune --yes
+            """)
+
+    @Argument(
+        help: ArgumentHelp("File written by 'regdns backup', or - for standard input.", valueName: "FILE"),
+        completion: .file())
+    var file: String
+
+    @Flag(help: "Show what would change, without changing anything.") var dryRun = false
+
+    @Flag(help: "Also delete permanent entries that are not in the backup, in the backup's namespaces only.")
+    var prune = false
+
+    @Flag(help: "Prune without a confirmation prompt.") var yes = false
+
+    @OptionGroup(title: "Server") var client: ClientOptions
+
+    func run() async throws {
+        let needsConfirmation = prune && !yes && !dryRun
+        if needsConfirmation, file == "-" || !TerminalDevice.isTerminal(STDIN_FILENO) {
+            throw UserError(
+                what: "--prune", why: "needs confirmation, but standard input is not available for a prompt",
+                remedy: "review the deletions with --dry-run, then add --yes")
+        }
+        let backup = try await BackupFile(path: file, prunes: prune)
+        let plans = try selectedPlans(of: backup)
+        var restore = RestoreRun(client: try await BackupClient(client), plans: plans)
+        StandardStreams.complain(
+            PlainText.oneLine("verified the backup of node \(backup.header.node) from \(backup.header.created)"))
+        try await restore.prepare()
+        let preview = RestoreReport(plans: restore.plans, isDryRun: true)
+        let rejected = restore.count(.failed)
+        if dryRun { preview.print(client.format) }
+        guard rejected == 0 else {
+            if !dryRun { preview.printToStandardError { $0.outcome == .failed } }
+            throw UserError(
+                .refused, what: "restore", why: "the server cannot accept \(rejected) of the entries",
+                remedy: "nothing was changed")
+        }
+        guard !dryRun else { return }
+        if needsConfirmation, restore.count(.deleted) > 0 { try confirm(restore.count(.deleted), preview) }
+
+        try await restore.apply()
+        let report = RestoreReport(plans: restore.plans, isDryRun: false)
+        report.print(client.format)
+        if client.format == .json { report.printToStandardError { $0.result.reason != nil } }
+        let failed = restore.count(.failed)
+        guard failed == 0 else {
+            throw UserError(
+                .refused, what: "restore", why: "the server refused \(failed) of the entries",
+                remedy: "the others were restored, so fix the cause and run it again")
+        }
+    }
+
+    private func selectedPlans(of backup: BackupFile) throws(UserError) -> [RestorePlan] {
+        guard let namespace = client.namespace else { return backup.plans }
+        let plans = backup.plans.filter { $0.namespace.utf8.elementsEqual(namespace.utf8) }
+        guard !plans.isEmpty else {
+            let names = backup.plans.prefix(10).map(\.namespace).joined(separator: ", ")
+            throw UserError(
+                what: "--namespace", why: "the backup does not contain \(PlainText.quoted(namespace))",
+                remedy: "use one of its namespaces: \(names)\(backup.plans.count > 10 ? ", ..." : "")")
+        }
+        return plans
+    }
+
+    private func confirm(_ count: Int, _ preview: RestoreReport) throws(UserError) {
+        preview.printToStandardError { $0.outcome == .deleted }
+        StandardStreams.error(Array("Delete \(count) \(count == 1 ? "entry" : "entries") on all nodes? [y/N] ".utf8))
+        let reply = PlainText.trimmed(readLine() ?? "") { $0.isWhitespace }
+        guard ["y", "yes"].contains(reply.lowercased()) else {
+            throw UserError(.refused, what: "restore", why: "cancelled", remedy: "nothing was changed")
+        }
+    }
+}
