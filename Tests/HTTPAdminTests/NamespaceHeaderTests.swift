@@ -35,7 +35,7 @@ struct NamespaceHeaderTests {
     @Test(
         "An operator selects any namespace, and a tenant only its own",
         arguments: [
-            ("operator", [], 201, "default"), ("operator", ["team"], 201, "team"), ("operator", ["ä, b"], 201, "ä, b"),
+            ("operator", [], 201, "default"), ("operator", ["team"], 201, "team"), ("operator", ["ä,b"], 201, "ä,b"),
             ("operator", [""], 400, nil), ("operator", ["a\tb"], 400, nil), ("operator", ["a", "b"], 400, nil),
             ("operator", [String(repeating: "x", count: 2_000)], 400, nil), ("team", [], 201, "team"),
             ("team", ["team"], 201, "team"), ("team", ["Team"], 403, nil), ("team", ["default"], 403, nil),

@@ -1,5 +1,5 @@
-// The code of docs/guides/swift-client.md, which a test compares with the page. `scripts/elsewhere.sh` builds it in a package
-// that depends on this one.
+// The code of docs/guides/swift-client.md, which a test compares with the page. `scripts/elsewhere.sh` builds it in a
+// package that depends on this one.
 import DNSWire
 import RegistryClient
 

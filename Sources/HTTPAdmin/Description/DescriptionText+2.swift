@@ -160,72 +160,72 @@ extension DescriptionText {
         pe":"A","rcode":"NOERROR","authoritative":true,"truncated":false,"source":"registry","answers":[{"name":"web.s\#
         kydns.local.","type":"A","ttl":60,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[{"what":"domain","\#
         text":"web.skydns.local is in the domain skydns.local, which is served from the registry."},{"what":"instance"\#
-        ,"text":"web/i1 is included as an instance of the service; its TTL of 60 s is the time left on its lease.","ke\#
-        y":"/skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","description":"One st\#
-        ep of the explanation","additionalProperties":false,"required":["what","text"],"properties":{"what":{"enum":["\#
-        domain","name","instance","left_out","record","alias","part","ttl","forward","access","nothing"],"description"\#
-        :"The topic: the domain or zone (domain), the meaning of the name (name), an included instance (instance), an \#
-        omitted instance (left_out), zone file records (record), a CNAME (alias), a subset of a large result (part), t\#
-        he TTL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothing)"},"text\#
-        ":{"type":"string","description":"A human-readable explanation"},"key":{"type":"string","description":"Key of \#
-        the instance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},"Uptime":{"type":"object","addit\#
-        ionalProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"object","additionalProperties":fa\#
-        lse,"required":["healthy","properties"],"properties":{"healthy":{"type":"boolean"},"properties":{"type":"objec\#
-        t","additionalProperties":false,"required":["uptime","load_1m","load_5m","load_15m","build_version","build_rev\#
-        ision","build_date","build_goversion"],"properties":{"uptime":{"type":"string","description":"A duration such \#
-        as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"type":"number"},"build_versio\#
-        n":{"type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"string"},"build_goversion":{"typ\#
-        e":"string","description":"The Swift compiler version"}}}}}}},"Readiness":{"type":"object","additionalProperti\#
-        es":false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type":"array","i\#
-        tems":{"type":"string"},"description":"Why the server is not ready"},"degraded":{"type":"array","items":{"type\#
-        ":"string"},"description":"Problems that do not affect readiness"}}},"Status":{"type":"object","additionalProp\#
-        erties":false,"required":["node","version","ready","not_ready","uptime_seconds","revision","facts","counts","f\#
-        igures","degraded","warnings"],"properties":{"node":{"type":"string"},"version":{"type":"string"},"ready":{"ty\#
-        pe":"boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"integer"},"rev\#
-        ision":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"type":"string"}},"counts":{"type":\#
-        "object","additionalProperties":{"type":"integer"},"description":"Numbers of services, instances, leases and o\#
-        ther entries"},"figures":{"type":"object","additionalProperties":{"type":["number","null"]},"description":"Oth\#
-        er metrics, such as queries per second and the number of members"},"degraded":{"type":"array","items":{"type":\#
-        "object","additionalProperties":false,"required":["what","why"],"properties":{"what":{"type":"string"},"why":{\#
-        "type":"string"}}}},"warnings":{"type":"array","items":{"type":"string"},"description":"Settings that are risk\#
-        y or have no effect"}}},"Source":{"type":"object","description":"A source that regdns discovers services from"\#
-        ,"additionalProperties":false,"required":["source","place","state","writer","things","registrations","entries"\#
-        ,"complaints","counts"],"properties":{"source":{"type":"string"},"place":{"type":"string"},"state":{"enum":["c\#
-        onnecting","connected","lost"]},"problem":{"type":"string"},"writer":{"type":"boolean","description":"Whether \#
-        this node writes the instances of this source to the registry"},"last_list":{"type":"string"},"things":{"type"\#
-        :"integer","description":"Number of objects in the source, such as files or containers"},"registrations":{"typ\#
-        e":"integer"},"entries":{"type":"integer"},"complaints":{"type":"array","items":{"type":"string"}},"counts":{"\#
-        type":"object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","description":"The URNs of\#
-         the SSDP devices to register, in the format of RackHD's registry.json","required":["ssdp"],"properties":{"ssd\#
-        p":{"type":"object","required":["tags"],"properties":{"tags":{"type":"object","description":"URNs by tag; each\#
-         URN belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"ty\#
-        pe":"array","items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":\#
-        {"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperties":false,\#
-        "required":["name","address","state","role","version","ready","rtt_ms","since","incarnation","self","metadata"\#
-        ],"properties":{"name":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspect","dead"\#
-        ,"left"]},"role":{"type":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"rtt_ms":{"\#
-        type":["number","null"]},"since":{"type":"string","description":"RFC 3339 time of the last state change"},"inc\#
-        arnation":{"type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProperties":{"ty\#
-        pe":"string"}},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":false,"requir\#
-        ed":["phase","origin","context_hash","entries_hash","origins","peers","queues"],"properties":{"phase":{"type":\#
-        "string"},"origin":{"type":"string"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"origin\#
-        s":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["origin","head","floor","\#
-        gaps","hash"],"properties":{"origin":{"type":"string"},"head":{"type":"integer"},"floor":{"type":"integer"},"g\#
-        aps":{"type":"integer"},"hash":{"type":"string"}}}},"peers":{"type":"array","items":{"type":"object","addition\#
-        alProperties":false,"required":["name","agreed"],"properties":{"name":{"type":"string"},"agreed":{"type":["str\#
-        ing","null"]}}}},"queues":{"type":"object","additionalProperties":{"type":"integer"}}}},"Verification":{"type"\#
-        :"object","additionalProperties":false,"required":["equal","context_hash","entries_hash","members"],"propertie\#
-        s":{"equal":{"type":"boolean"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"members":{"t\#
-        ype":"array","items":{"type":"object","additionalProperties":false,"required":["name","verdict"],"properties":\#
-        {"name":{"type":"string"},"verdict":{"enum":["equal","behind","diverged","silent"]},"context_hash":{"type":"st\#
-        ring"},"entries_hash":{"type":"string"}}}}}},"Keys":{"type":"object","additionalProperties":false,"required":[\#
-        "encrypted","epoch","kept","keys"],"properties":{"encrypted":{"type":"boolean"},"epoch":{"type":"integer","des\#
-        cription":"Index of the current key derived from the passphrase"},"kept":{"type":"boolean","description":"Whet\#
-        her the keys are persisted across a restart"},"warning":{"type":"string"},"keys":{"type":"array","items":{"typ\#
-        e":"object","additionalProperties":false,"required":["kind","fingerprint","primary"],"properties":{"kind":{"en\#
-        um":["key","passphrase"]},"fingerprint":{"type":"string"},"primary":{"type":"boolean"}}}}}},"GossipKey":{"type\#
-        ":"object","required":["key"],"properties":{"key":{"type":"string","description":"16, 24 or 32 bytes in base64\#
-        ","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWF\#
-        iY2RlZg=="}}}}}
+        ,"text":"web/i1 matches as an instance of the service; its TTL of 60 s is the time left on its lease.","key":"\#
+        /skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","description":"One step o\#
+        f the explanation","additionalProperties":false,"required":["what","text"],"properties":{"what":{"enum":["doma\#
+        in","name","instance","left_out","record","alias","part","ttl","forward","access","nothing"],"description":"Th\#
+        e topic: the domain or zone (domain), the meaning of the name (name), an included instance (instance), an omit\#
+        ted instance (left_out), zone file records (record), a CNAME (alias), a subset of a large result (part), the T\#
+        TL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothing)"},"text":{"\#
+        type":"string","description":"A human-readable explanation"},"key":{"type":"string","description":"Key of the \#
+        instance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},"Uptime":{"type":"object","additiona\#
+        lProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"object","additionalProperties":false,\#
+        "required":["healthy","properties"],"properties":{"healthy":{"type":"boolean"},"properties":{"type":"object","\#
+        additionalProperties":false,"required":["uptime","load_1m","load_5m","load_15m","build_version","build_revisio\#
+        n","build_date","build_goversion"],"properties":{"uptime":{"type":"string","description":"A duration such as 1\#
+        h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"type":"number"},"build_version":{\#
+        "type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"string"},"build_goversion":{"type":"\#
+        string","description":"The Swift compiler version"}}}}}}},"Readiness":{"type":"object","additionalProperties":\#
+        false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type":"array","items\#
+        ":{"type":"string"},"description":"Why the server is not ready"},"degraded":{"type":"array","items":{"type":"s\#
+        tring"},"description":"Problems that do not affect readiness"}}},"Status":{"type":"object","additionalProperti\#
+        es":false,"required":["node","version","ready","not_ready","uptime_seconds","revision","facts","counts","figur\#
+        es","degraded","warnings"],"properties":{"node":{"type":"string"},"version":{"type":"string"},"ready":{"type":\#
+        "boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"integer"},"revisio\#
+        n":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"type":"string"}},"counts":{"type":"obj\#
+        ect","additionalProperties":{"type":"integer"},"description":"Numbers of services, instances, leases and other\#
+         entries"},"figures":{"type":"object","additionalProperties":{"type":["number","null"]},"description":"Other m\#
+        etrics, such as queries per second and the number of members"},"degraded":{"type":"array","items":{"type":"obj\#
+        ect","additionalProperties":false,"required":["what","why"],"properties":{"what":{"type":"string"},"why":{"typ\#
+        e":"string"}}}},"warnings":{"type":"array","items":{"type":"string"},"description":"Settings that are risky or\#
+         have no effect"}}},"Source":{"type":"object","description":"A source that regdns discovers services from","ad\#
+        ditionalProperties":false,"required":["source","place","state","writer","things","registrations","entries","co\#
+        mplaints","counts"],"properties":{"source":{"type":"string"},"place":{"type":"string"},"state":{"enum":["conne\#
+        cting","connected","lost"]},"problem":{"type":"string"},"writer":{"type":"boolean","description":"Whether this\#
+         node writes the instances of this source to the registry"},"last_list":{"type":"string"},"things":{"type":"in\#
+        teger","description":"Number of objects in the source, such as files or containers"},"registrations":{"type":"\#
+        integer"},"entries":{"type":"integer"},"complaints":{"type":"array","items":{"type":"string"}},"counts":{"type\#
+        ":"object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","description":"The URNs of the\#
+         SSDP devices to register, in the format of RackHD's registry.json","required":["ssdp"],"properties":{"ssdp":{\#
+        "type":"object","required":["tags"],"properties":{"tags":{"type":"object","description":"URNs by tag; each URN\#
+         belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"type":\#
+        "array","items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"Ra\#
+        ckHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperties":false,"req\#
+        uired":["name","address","state","role","version","ready","rtt_ms","since","incarnation","self","metadata"],"p\#
+        roperties":{"name":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspect","dead","le\#
+        ft"]},"role":{"type":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"rtt_ms":{"type\#
+        ":["number","null"]},"since":{"type":"string","description":"RFC 3339 time of the last state change"},"incarna\#
+        tion":{"type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProperties":{"type":\#
+        "string"}},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":false,"required":\#
+        ["phase","origin","context_hash","entries_hash","origins","peers","queues"],"properties":{"phase":{"type":"str\#
+        ing"},"origin":{"type":"string"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"origins":{\#
+        "type":"array","items":{"type":"object","additionalProperties":false,"required":["origin","head","floor","gaps\#
+        ","hash"],"properties":{"origin":{"type":"string"},"head":{"type":"integer"},"floor":{"type":"integer"},"gaps"\#
+        :{"type":"integer"},"hash":{"type":"string"}}}},"peers":{"type":"array","items":{"type":"object","additionalPr\#
+        operties":false,"required":["name","agreed"],"properties":{"name":{"type":"string"},"agreed":{"type":["string"\#
+        ,"null"]}}}},"queues":{"type":"object","additionalProperties":{"type":"integer"}}}},"Verification":{"type":"ob\#
+        ject","additionalProperties":false,"required":["equal","context_hash","entries_hash","members"],"properties":{\#
+        "equal":{"type":"boolean"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"members":{"type"\#
+        :"array","items":{"type":"object","additionalProperties":false,"required":["name","verdict"],"properties":{"na\#
+        me":{"type":"string"},"verdict":{"enum":["equal","behind","diverged","silent"]},"context_hash":{"type":"string\#
+        "},"entries_hash":{"type":"string"}}}}}},"Keys":{"type":"object","additionalProperties":false,"required":["enc\#
+        rypted","epoch","kept","keys"],"properties":{"encrypted":{"type":"boolean"},"epoch":{"type":"integer","descrip\#
+        tion":"Index of the current key derived from the passphrase"},"kept":{"type":"boolean","description":"Whether \#
+        the keys are persisted across a restart"},"warning":{"type":"string"},"keys":{"type":"array","items":{"type":"\#
+        object","additionalProperties":false,"required":["kind","fingerprint","primary"],"properties":{"kind":{"enum":\#
+        ["key","passphrase"]},"fingerprint":{"type":"string"},"primary":{"type":"boolean"}}}}}},"GossipKey":{"type":"o\#
+        bject","required":["key"],"properties":{"key":{"type":"string","description":"16, 24 or 32 bytes in base64","p\#
+        attern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWFiY2R\#
+        lZg=="}}}}}
         """#
 }

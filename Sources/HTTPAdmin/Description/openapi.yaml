@@ -932,7 +932,7 @@ components:
         additional: []
         why:
           - {what: domain, text: 'web.skydns.local is in the domain skydns.local, which is served from the registry.'}
-          - {what: instance, text: 'web/i1 is included as an instance of the service; its TTL of 60 s is the time left on its lease.', key: /skydns/local/skydns/web/i1, id: i1, service: web}
+          - {what: instance, text: 'web/i1 matches as an instance of the service; its TTL of 60 s is the time left on its lease.', key: /skydns/local/skydns/web/i1, id: i1, service: web}
     Reason:
       type: object
       description: One step of the explanation
