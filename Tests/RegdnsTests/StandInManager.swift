@@ -26,14 +26,8 @@ final class StandInManager: Sendable {
             let type = kind == .stream ? SOCK_STREAM : SOCK_DGRAM
             // As systemd's: they do not wait, and no child has them unless it is given them.
             let open = socket(AF_INET, Int32(type.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
-            var address = sockaddr_in()
-            address.sin_family = sa_family_t(AF_INET)
-            address.sin_port = in_port_t(port).bigEndian
-            address.sin_addr.s_addr = in_addr_t(0x7f00_0001).bigEndian
-            let bound = unsafe withUnsafePointer(to: &address) { pointer in
-                unsafe pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                    unsafe bind(open, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
-                }
+            let bound = try unsafe SocketAddress(ipAddress: "127.0.0.1", port: port).withSockAddr { address, size in
+                unsafe bind(open, address, socklen_t(size))
             }
             guard bound == 0, kind == .datagram || listen(open, 128) == 0 else {
                 throw POSIXError(POSIXErrorCode(rawValue: errno) ?? .EINVAL)
