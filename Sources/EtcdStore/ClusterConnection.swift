@@ -153,7 +153,7 @@ final class ClusterConnection: Sendable {
             let bytes: [UInt8] = try message.serializedBytes()
             return ByteBuffer(bytes: bytes)
         } catch {
-            throw GRPCStatus(.internalError, "a message cannot be written: \(error)")
+            throw GRPCStatus(.internalError, "cannot encode the request: \(error)")
         }
     }
 
@@ -163,7 +163,7 @@ final class ClusterConnection: Sendable {
         do {
             return try Answer(serializedBytes: Array(buffer.readableBytesView))
         } catch {
-            throw GRPCStatus(.internalError, "the cluster sent no \(Answer.protoMessageName): \(error)")
+            throw GRPCStatus(.internalError, "cannot decode etcd's \(Answer.protoMessageName): \(error)")
         }
     }
 }

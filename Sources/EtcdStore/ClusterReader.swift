@@ -48,7 +48,7 @@ package enum ClusterReader {
         let (answers, found) = AsyncStream.makeStream(of: Result<Value, GRPCStatus>.self)
         let tasks = members.map { ask in Task { _ = found.yield(await ask()) } }
         defer { for task in tasks { task.cancel() } }
-        var last = Result<Value, GRPCStatus>.failure(GRPCStatus(.unavailable, "there is no member to ask"))
+        var last = Result<Value, GRPCStatus>.failure(GRPCStatus(.unavailable, "no etcd endpoint is configured"))
         for await answer in answers.prefix(members.count) {
             last = answer
             if case .success = answer { break }

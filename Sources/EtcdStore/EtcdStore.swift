@@ -95,14 +95,9 @@ package final class EtcdStore: Sendable {
     package var figures: [ExternalStoreFigure] {
         let waiting = ExternalStoreFigure(
             "lease_questions_waiting", leases.waiting, isTotal: false,
-            help: "Leases of the etcd cluster behind this node whose lengths are not known yet.")
+            help: "Leases in the etcd cluster whose duration this node has not read yet.")
         return [waiting]
-            + counters.values.map { name, value in
-                ExternalStoreFigure(
-                    name, value, isTotal: true,
-                    help: "What this node has done with the etcd cluster behind it: "
-                        + "\(name.replacing("_", with: " ")).")
-            }
+            + counters.values.map { ExternalStoreFigure($0.name, $0.value, isTotal: true, help: $0.help) }
     }
 
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool {

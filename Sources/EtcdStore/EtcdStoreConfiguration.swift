@@ -49,7 +49,7 @@ package struct EtcdStoreConfiguration: Sendable {
     package var secure: @Sendable (any Channel, _ host: String) throws -> Void = { _, _ in throw NoTLS() }
 
     private struct NoTLS: Error, CustomStringConvertible {
-        var description: String { "TLS is not set up" }
+        var description: String { "TLS is not configured" }
     }
 
     /// Where tenants have their keys below the path prefix: below a label that v2 hides, and that is no name of a

@@ -9,7 +9,7 @@ extension DataDirectory {
     package func saveDiscarded(_ entries: [KeptEntry]) throws(DataDirectoryError) -> String {
         let parent = path + "/discarded"
         let partial = parent + "/partial"
-        let remedy = "make room on the disk, and let this user write in \(path)"
+        let remedy = "free some disk space and check the permissions of \(path)"
         func failure(_ step: String) -> DataDirectoryError {
             DataDirectoryError(path: parent, reason: "cannot \(step): \(OpenFile.reason)", remedy: remedy)
         }

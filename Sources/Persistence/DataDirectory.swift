@@ -42,8 +42,8 @@ package final class DataDirectory: Sendable {
         package let entriesKept: Int
 
         package var description: String {
-            "the file is damaged: \(problems.joined(separator: "; ")); \(entriesKept) registrations could be read and "
-                + "are kept, the damaged file is now \(movedTo)"
+            "registry.db is damaged: \(problems.joined(separator: "; ")); recovered \(entriesKept) entries and moved "
+                + "the damaged file to \(movedTo)"
         }
     }
 
@@ -52,8 +52,8 @@ package final class DataDirectory: Sendable {
         self.path = path
         guard FileNames.makeFolder(path) else {
             throw DataDirectoryError(
-                path: path, reason: "the directory cannot be made: \(OpenFile.reason)",
-                remedy: "name a directory that this user may make or write")
+                path: path, reason: "cannot be created: \(OpenFile.reason)",
+                remedy: "use a directory that this user can create and write to")
         }
         let lock = try Self.takeLock(path)
         let seal = lock.text
@@ -63,7 +63,7 @@ package final class DataDirectory: Sendable {
         guard lock.replace(with: mark) || seal.isEmpty || lock.replace(with: "") else {
             throw DataDirectoryError(
                 path: path + Self.lockName, reason: "cannot be written: \(OpenFile.reason)",
-                remedy: "make room, or repair the disk")
+                remedy: "free some disk space or check the disk for errors")
         }
         self.lock = Mutex(lock)
     }
@@ -76,12 +76,12 @@ package final class DataDirectory: Sendable {
         guard let lock = OpenFile(path + lockName, creating: true) else {
             throw DataDirectoryError(
                 path: path + lockName, reason: "cannot be opened for writing: \(OpenFile.reason)",
-                remedy: "let this user write in the directory, or name another")
+                remedy: "check the directory's permissions and free space")
         }
         guard lock.lock() else {
             throw DataDirectoryError(
-                path: path, reason: "another process uses it",
-                remedy: "stop that regdns, or give this one a directory of its own")
+                path: path, reason: "is in use by another process",
+                remedy: "stop that regdns process or use a different directory")
         }
         return lock
     }
@@ -101,8 +101,8 @@ package final class DataDirectory: Sendable {
             let isOwn = named == nil ? has(last) : OpenFile(path + Self.lockName, creating: false)?.text == mark
             guard isOwn || FileTrace(file) == nil else {
                 throw DataDirectoryError(
-                    path: path, reason: "was replaced, and another process has kept registrations there",
-                    remedy: "restart this regdns to go on with those, or empty the directory")
+                    path: path, reason: "was replaced by a directory with data from another process",
+                    remedy: "restart regdns to use that data, or empty the directory")
             }
             lock = try Self.takeLock(path)
             _ = lock.replace(with: mark)
@@ -135,7 +135,7 @@ package final class DataDirectory: Sendable {
             if exists(file) {
                 if let sound = try openSound(&problem, reader) { return (sound.file, sound.reading, nil) }
             } else if exists(file + "-wal") {
-                return try salvage(FileReading(), problems: ["registry.db is missing beside its log"])
+                return try salvage(FileReading(), problems: ["registry.db is missing but its write-ahead log exists"])
             } else {
                 try make(KeptContent(), KeptFacts(), at: newFile)
                 try move(newFile, to: file)
@@ -194,10 +194,10 @@ package final class DataDirectory: Sendable {
         let isFull = error.kind == .full || (error.kind != .busy && FileNames.isFull(path))
         let remedy =
             switch isFull ? SQLiteError.Kind.full : error.kind {
-            case .denied: "let this user read and write the files in \(path)"
-            case .busy: "close the program that has locked it"
-            case .full: "make room on its disk"
-            case .damaged, .other: "check the disk, or name another directory"
+            case .denied: "give this user read and write access to the files in \(path)"
+            case .busy: "close the program that holds the lock on it"
+            case .full: "free some disk space"
+            case .damaged, .other: "check the disk for errors or use a different directory"
             }
         return DataDirectoryError(
             path: file, reason: "cannot be used: \(error)", remedy: remedy, outOfSpace: isFull ? error : nil)
@@ -213,15 +213,15 @@ package final class DataDirectory: Sendable {
 
         var reason: String {
             switch self {
-            case .notOurs: "is an SQLite file of another program"
+            case .notOurs: "is an SQLite database of another program"
             case .newer: "was written by a newer version of regdns"
             }
         }
 
         var remedy: String {
             switch self {
-            case .notOurs: "name a directory of regdns's own"
-            case .newer: "run that version, or name another directory"
+            case .notOurs: "use a directory that only regdns writes to"
+            case .newer: "run that version or use a different directory"
             }
         }
 
@@ -321,7 +321,7 @@ package final class DataDirectory: Sendable {
             throw SQLiteError(code: 14, message: "cannot be moved to \(to): \(OpenFile.reason)")
         }
         guard let directory = OpenFile(path, creating: false), directory.sync() else {
-            throw SQLiteError(code: 10, message: "the directory cannot be synced: \(OpenFile.reason)")
+            throw SQLiteError(code: 10, message: "cannot sync the directory: \(OpenFile.reason)")
         }
     }
 

@@ -26,17 +26,17 @@ package enum DurableFile {
         guard unsafe rename(new, path) == 0 else { throw failed("rename", leaving: new) }
         let folder = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
         guard let directory = OpenFile(folder.isEmpty ? "/" : folder, creating: false), directory.sync() else {
-            throw Failure("the folder cannot be synced")
+            throw Failure("cannot sync the directory")
         }
     }
 
     private static func write(_ bytes: [UInt8], to path: String, like old: stat) throws(Failure) {
         let file = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0o600)
-        guard file >= 0 else { throw Failure("a file beside it cannot be made") }
+        guard file >= 0 else { throw Failure("cannot create a temporary file in its directory") }
         defer { close(file) }
         // The group at least, where the owner may not be given away.
         if fchown(file, old.st_uid, old.st_gid) != 0 { _ = fchown(file, uid_t.max, old.st_gid) }
-        guard fchmod(file, old.st_mode & 0o7777) == 0 else { throw failed("permissions", leaving: path) }
+        guard fchmod(file, old.st_mode & 0o7777) == 0 else { throw failed("chmod", leaving: path) }
         var done = 0
         while done < bytes.count {
             let count = unsafe bytes[done...].withUnsafeBytes { unsafe Glibc.write(file, $0.baseAddress, $0.count) }

@@ -14,7 +14,7 @@ extension RegistryKeeper {
             } catch {
                 // Another program is copying it. What is left is copied after the next group.
                 guard error.kind != .busy else { return nil }
-                logger.warning("the log of the data directory cannot be copied", metadata: ["reason": "\(error)"])
+                logger.warning("failed to checkpoint the write-ahead log", metadata: ["reason": "\(error)"])
                 // The next copy would believe that the disk has what this one could not bring there.
                 return error.kind == .full ? nil : error
             }
@@ -32,7 +32,7 @@ extension RegistryKeeper {
         let isLong = bytes > settings.logBytesMax * Self.longLogFactor
         if isLong, !disk.hasWarnedOfLog {
             logger.warning(
-                "the log of the data directory grows as long as another program is reading its file",
+                "write-ahead log keeps growing because another program is reading the database",
                 metadata: ["file": "\(directory.file)", "octets": "\(bytes)"])
         }
         disk.hasWarnedOfLog = isLong

@@ -55,7 +55,7 @@ final class RESPChannel: ChannelInboundHandler {
         for command in commands { command.write(into: &buffer) }
         guard commandsDue + commands.count <= configuration.commandsMax,
             octetsDue + buffer.readableBytes <= configuration.octetsMax
-        else { return complete(.failure(.unavailable("too many commands wait for their answers: \(commandsDue)"))) }
+        else { return complete(.failure(.unavailable("too many pending commands (\(commandsDue))"))) }
         let exchange = Exchange(
             count: listener == nil ? commands.count : 1, octets: buffer.readableBytes, serial: nextSerial(),
             complete: complete)
@@ -107,7 +107,7 @@ final class RESPChannel: ChannelInboundHandler {
             self.alarm = nil
             guard !self.due.isEmpty else { return }
             if context.eventLoop.now - self.lastSign >= TimeAmount(self.configuration.silenceMax) {
-                return self.fail("no answer within \(self.configuration.silenceMax)")
+                return self.fail("no response within \(self.configuration.silenceMax)")
             }
             self.setAlarm(context)
         }
@@ -132,7 +132,7 @@ final class RESPChannel: ChannelInboundHandler {
         listener?(value)
         if listener == nil, case .push = value { return }
         guard var exchange = due.popFirst() else {
-            return listener == nil ? fail("the server answers what nobody has asked") : ()
+            return listener == nil ? fail("the server sent an unexpected response") : ()
         }
         exchange.answers.append(value)
         guard exchange.answers.count == exchange.count else { return due.prepend(exchange) }

@@ -111,7 +111,7 @@ package final class RESPClient: Sendable {
             let reason = await withTaskCancellationHandler {
                 do throws(RESPError) {
                     try await use(connection)
-                    return "\(connection.server): not needed any more"
+                    return "\(connection.server): connection no longer needed"
                 } catch {
                     return "\(connection.server): \(error)"
                 }
@@ -140,7 +140,7 @@ package final class RESPClient: Sendable {
         await sentinels.wait { !$0.masters.contains(connection.server) }
         guard !Task.isCancelled else { return }
         let master = sentinels.reports.masters.first?.description ?? "another server"
-        connection.cut("Sentinel names \(master) as the new master")
+        connection.cut("Sentinel reports \(master) as the new master")
     }
 
     private func open(_ server: RESPConfiguration.Server) async throws(RESPError) -> RESPConnection {
@@ -154,14 +154,14 @@ package final class RESPClient: Sendable {
     private func locate() async throws(RESPError) -> [RESPConfiguration.Server] {
         guard let sentinels else {
             guard case .servers(let servers) = configuration.place, !servers.isEmpty else {
-                throw .unavailable("no server is named")
+                throw .unavailable("no Redis server is configured")
             }
             return servers
         }
         await sentinels.wait { $0.isConclusive }
         let reports = sentinels.reports
         guard reports.masters.isEmpty else { return reports.masters }
-        guard let failure = reports.firstFailure else { throw .unavailable("no Sentinel is named") }
+        guard let failure = reports.firstFailure else { throw .unavailable("no Sentinel is configured") }
         state.withLock { $0.server = failure.sentinel.description }
         throw .unavailable(failure.reason)
     }

@@ -57,14 +57,14 @@ package final class RESPConnection: Sendable {
             [Array("AUTH".utf8), Array(($0.user ?? "default").utf8), Array($0.password.utf8)]
         }
         switch try await send([RESPCommand("HELLO 3", login ?? [])]).values.first {
-        case .refusal(let refusal)? where refusal.code == "NOAUTH": throw .unavailable("it asks for a password")
+        case .refusal(let refusal)? where refusal.code == "NOAUTH": throw .unavailable("the server requires a password")
         case .refusal(let refusal)? where refusal.code == "WRONGPASS": throw .refused(refusal)
         // Before Redis 6, or where HELLO is forbidden: RESP2.
         case .refusal?: if let credentials { try await authenticate(credentials) }
         case let greeting?:
             if let problem = Self.roleProblem(in: greeting) { throw .unavailable(problem) }
             if greeting.member("mode")?.string == "cluster" {
-                throw .unavailable("it is a node of a Redis Cluster, and only a single master holds all keys")
+                throw .unavailable("the server is part of a Redis Cluster, which is not supported")
             }
         case nil: break
         }
@@ -74,7 +74,7 @@ package final class RESPConnection: Sendable {
     /// Why the server that sent this reply to `HELLO` does not accept writes; nil if it does, or does not say.
     private static func roleProblem(in greeting: RESPValue) -> String? {
         guard let role = greeting.member("role")?.string, role != "master" else { return nil }
-        return "it is a \(role), and only a master takes writes"
+        return "the server is a \(role), but only a master accepts writes"
     }
 
     /// Asks for the server's role, and closes the connection if it is a replica or does not respond. `HELLO` is used
@@ -111,7 +111,7 @@ package final class RESPConnection: Sendable {
     /// Sends one command; its refusal is thrown.
     package func call(_ command: RESPCommand) async throws(RESPError) -> RESPValue {
         let answers = try await send([command])
-        guard let answer = answers.values.first else { throw .lost("no answer") }
+        guard let answer = answers.values.first else { throw .lost("no response") }
         if case .refusal(let refusal) = answer { throw .refused(refusal) }
         return answer
     }
@@ -150,7 +150,7 @@ package final class RESPConnection: Sendable {
     /// Why there is no connection, in the system's words.
     static func reason(of error: any Error) -> String {
         guard let error = error as? NIOConnectionError else { return "\(error)" }
-        if error.dnsAError != nil || error.dnsAAAAError != nil { return "no address for the name \(error.host)" }
+        if error.dnsAError != nil || error.dnsAAAAError != nil { return "cannot resolve \(error.host)" }
         let reasons = error.connectionErrors.map { failure in
             (failure.error as? IOError).map { $0.errnoCode == ECONNREFUSED ? "connection refused" : "\($0)" }
                 ?? "\(failure.error)"

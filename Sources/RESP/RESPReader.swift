@@ -22,8 +22,8 @@ package enum RESPFault: Error, Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .malformed(let what): "what the server sends is not RESP: \(what)"
-        case .beyondLimit(let name, let bound): "a reply has more than \(bound) \(name)"
+        case .malformed(let what): "invalid RESP from the server: \(what)"
+        case .beyondLimit(let name, let bound): "the response has more than \(bound) \(name)"
         }
     }
 }
@@ -114,14 +114,16 @@ package struct RESPReader {
             }
             return .value(.boolean(rest.elementsEqual("t".utf8)))
         case UInt8(ascii: ","):
-            guard let number = Double(String(decoding: rest, as: UTF8.self)) else { throw .malformed("no number") }
+            guard let number = Double(String(decoding: rest, as: UTF8.self)) else {
+                throw .malformed("expected a number")
+            }
             return .value(.double(number))
         case UInt8(ascii: "$"), UInt8(ascii: "!"), UInt8(ascii: "="): return try beginString(line, &buffer)
         case UInt8(ascii: "*"), UInt8(ascii: "~"): return try begin(.array, count: rest)
         case UInt8(ascii: "%"): return try begin(.map, count: rest)
         case UInt8(ascii: ">"): return try begin(.push, count: rest)
         case UInt8(ascii: "|"): return try begin(.attribute, count: rest)
-        default: throw .malformed("a value begins with octet \(line.first.map { "\($0)" } ?? "of a line end")")
+        default: throw .malformed(line.first.map { "unknown type byte \($0)" } ?? "an empty line")
         }
     }
 
@@ -131,7 +133,7 @@ package struct RESPReader {
     private func readLine(_ buffer: inout ByteBuffer) throws(RESPFault) -> [UInt8]? {
         let view = buffer.readableBytesView.prefix(limits.lineOctets + 2)
         guard let end = view.firstIndex(of: UInt8(ascii: "\n")) else {
-            if view.count > limits.lineOctets + 1 { throw .beyondLimit("octets in a line", limits.lineOctets) }
+            if view.count > limits.lineOctets + 1 { throw .beyondLimit("bytes in a line", limits.lineOctets) }
             return nil
         }
         guard end > view.startIndex, view[end - 1] == UInt8(ascii: "\r") else { throw .malformed("a line without CR") }
@@ -141,7 +143,9 @@ package struct RESPReader {
     }
 
     private static func number(_ digits: ArraySlice<UInt8>) throws(RESPFault) -> Int64 {
-        guard let number = Int64(String(decoding: digits, as: UTF8.self)) else { throw .malformed("no whole number") }
+        guard let number = Int64(String(decoding: digits, as: UTF8.self)) else {
+            throw .malformed("expected an integer")
+        }
         return number
     }
 
@@ -149,7 +153,7 @@ package struct RESPReader {
     private static func count(_ digits: ArraySlice<UInt8>) throws(RESPFault) -> Int? {
         let number = try number(digits)
         if number == -1 { return nil }
-        guard number >= 0 else { throw .malformed("a length below 0") }
+        guard number >= 0 else { throw .malformed("a negative length") }
         return Int(clamping: number)
     }
 
@@ -157,7 +161,7 @@ package struct RESPReader {
 
     private mutating func beginString(_ line: [UInt8], _ buffer: inout ByteBuffer) throws(RESPFault) -> Item? {
         guard let count = try Self.count(line.dropFirst()) else { return .value(.null) }
-        guard count <= limits.octets - octets else { throw .beyondLimit("octets", limits.octets) }
+        guard count <= limits.octets - octets else { throw .beyondLimit("bytes", limits.octets) }
         octets += count
         let string = Awaited(type: line[0], count: count)
         awaited = string
@@ -167,7 +171,9 @@ package struct RESPReader {
     private mutating func readString(_ string: Awaited, _ buffer: inout ByteBuffer) throws(RESPFault) -> Item? {
         guard buffer.readableBytes >= string.count + 2 else { return nil }
         let octets = buffer.readBytes(length: string.count) ?? []
-        guard buffer.readBytes(length: 2) == [0x0d, 0x0a] else { throw .malformed("a string longer than it says") }
+        guard buffer.readBytes(length: 2) == [0x0d, 0x0a] else {
+            throw .malformed("a string that exceeds its declared length")
+        }
         awaited = nil
         switch string.type {
         case UInt8(ascii: "!"): return .value(.refusal(RESPRefusal(String(decoding: octets, as: UTF8.self))))
@@ -182,7 +188,7 @@ package struct RESPReader {
     private mutating func begin(_ kind: Kind, count digits: ArraySlice<UInt8>) throws(RESPFault) -> Item? {
         guard let count = try Self.count(digits) else { return .value(.null) }
         guard count <= limits.values - values else { throw .beyondLimit("values", limits.values) }
-        guard open.count < limits.depth else { throw .beyondLimit("levels", limits.depth) }
+        guard open.count < limits.depth else { throw .beyondLimit("nesting levels", limits.depth) }
         if count == 0 {
             switch kind {
             case .array: return .value(.array([]))

@@ -105,7 +105,7 @@ final class SentinelMonitor: Sendable {
         if case .refusal(let refusal)? = replies.last { throw .refused(refusal) }
         guard let parts = replies.last?.elements, parts.count == 2, let host = parts[0].string,
             let port = parts[1].number, (1...65_535).contains(port)
-        else { throw .unavailable("it knows no master called \(masterName)") }
+        else { throw .unavailable("no master named \(masterName) is monitored") }
         // A user without permission for `SENTINEL master` gets no epoch.
         let epoch = replies.first?.elements.flatMap { RESPValue.map($0).member("config-epoch")?.number } ?? 0
         update { $0.record(master: Server(host: host, port: Int(port)), epoch: epoch, from: connection.server) }

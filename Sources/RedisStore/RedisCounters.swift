@@ -16,16 +16,16 @@ final class RedisCounters: Sendable {
     var values: [(name: String, value: Int, help: String)] {
         func read(_ counter: borrowing Atomic<Int>) -> Int { counter.load(ordering: .relaxed) }
         return [
-            ("connects", read(connects), "Connections to Redis that were made to follow it."),
-            ("losses", read(losses), "Connections to Redis that were lost or could not be made."),
-            ("scans", read(scans), "Times that all keys of Redis were read."),
-            ("events", read(events), "Instances that Redis said were written or had gone."),
-            ("writes", read(writes), "Writes to Redis, without renewals."),
-            ("failed_writes", read(failedWrites), "Those that failed or were refused."),
-            ("renewals", read(renewals), "Renewals of instances in Redis."),
+            ("connects", read(connects), "Connections established to Redis."),
+            ("losses", read(losses), "Connections to Redis that failed or were lost."),
+            ("scans", read(scans), "Full scans of the keys in Redis."),
+            ("events", read(events), "Keyspace events received from Redis."),
+            ("writes", read(writes), "Writes to Redis, excluding lease renewals."),
+            ("failed_writes", read(failedWrites), "Writes to Redis that failed or were refused."),
+            ("renewals", read(renewals), "Lease renewals written to Redis."),
             (
                 "restored_writes", read(restoredWrites),
-                "Changes of other registries that a renewal had covered, and that were written again."
+                "Concurrent changes that a lease renewal overwrote and this node wrote back."
             ),
         ]
     }

@@ -47,7 +47,8 @@ package final class RedisStore: Sendable {
 
     package var figures: [ExternalStoreFigure] {
         let refused = ExternalStoreFigure(
-            "refused_keys", table.refused, isTotal: true, help: "Instances in Redis that this node had no room for.")
+            "refused_keys", table.refused, isTotal: true,
+            help: "Instances in Redis skipped because they exceed this node's limits.")
         return [refused] + counters.values.map { ExternalStoreFigure($0.name, $0.value, isTotal: true, help: $0.help) }
     }
 

@@ -117,7 +117,7 @@ actor Follower {
             guard outcome.changed > 0 else { return }
             counters.repairs.count(outcome.changed)
             logger.error(
-                "the watch has lost changes; a full list made them good",
+                "etcd watch missed changes; repaired by a full resync",
                 metadata: ["count": "\(outcome.changed)", "revision": "\(revision)"])
         case .note(let note): tell(note)
         }
@@ -128,7 +128,7 @@ actor Follower {
         guard outcome.refused > 0 else { return }
         counters.refusedKeys.count(outcome.refused)
         logger.error(
-            "keys of the cluster are too long for this node, or it is full; they are not served",
+            "skipped etcd keys that exceed this node's size or capacity limits",
             metadata: ["count": "\(outcome.refused)"])
     }
 
@@ -220,30 +220,30 @@ actor Follower {
         switch note {
         case .live:
             facts.withLock { $0.problem = nil }
-            logger.info("following the etcd cluster", metadata: ["server": "\(endpoints[core.endpoint])"])
+            logger.info("watching the etcd cluster", metadata: ["server": "\(endpoints[core.endpoint])"])
         case .lost(let reason, let pause):
             // Our own end cuts the streams as well.
             guard !Task.isCancelled else { return }
             counters.losses.count()
             facts.withLock { $0.problem = reason }
-            let meanwhile = core.hasContent ? "names are answered from the last state" : "names are answered SERVFAIL"
+            let meanwhile = core.hasContent ? "serving cached data" : "responding with SERVFAIL"
             logger.warning(
-                "the etcd cluster cannot be followed; \(meanwhile)",
+                "cannot sync with the etcd cluster; \(meanwhile)",
                 metadata: ["reason": "\(reason)", "next_try_ms": "\(pause)"])
         case .compacted(let revision):
             counters.compactions.count()
-            logger.notice("the cluster has forgotten what was missed; listing", metadata: ["revision": "\(revision)"])
-        case .listsAnew(let reason): logger.notice("listing the etcd cluster anew", metadata: ["reason": "\(reason)"])
+            logger.notice("etcd compacted the missed revisions; resyncing", metadata: ["revision": "\(revision)"])
+        case .listsAnew(let reason): logger.notice("resyncing with the etcd cluster", metadata: ["reason": "\(reason)"])
         case .historyChanged(let reason):
             counters.historyChanges.count()
             logger.critical(
-                "the etcd cluster is not what it was: a restored backup, or another cluster; taking over its content",
+                "etcd cluster was restored from a backup or replaced; loading its current data",
                 metadata: ["reason": "\(reason)"])
         case .staleList:
-            logger.warning("the etcd cluster has no quorum; its content is one member's and may be old")
+            logger.warning("etcd cluster has no quorum; data read from one member may be stale")
         case .tooMuch: counters.overLimit.count()
         case .auditFailed(let reason):
-            logger.notice("the regular full list failed", metadata: ["reason": "\(reason)"])
+            logger.notice("periodic resync with etcd failed", metadata: ["reason": "\(reason)"])
         }
     }
 }

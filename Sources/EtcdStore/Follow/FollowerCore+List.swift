@@ -45,7 +45,7 @@ extension FollowerCore {
         // A member of another cluster may answer a later page, or the first of an audit.
         if listing.revision != 0 || isAudit, isForeign(page.header) {
             historyChanged = true
-            return [.note(.historyChanged("the cluster's id changed to \(page.header.clusterID)"))]
+            return [.note(.historyChanged("the cluster ID changed to \(page.header.clusterID)"))]
                 + restartList(now: now)
         }
         if listing.revision == 0 { listing.revision = page.header.revision }
@@ -72,7 +72,7 @@ extension FollowerCore {
     private mutating func finish(_ listing: Listing, _ header: EtcdResponseHeader, now: Int64) -> [Effect] {
         var effects: [Effect] = []
         if isForeign(header), !historyChanged {
-            effects.append(.note(.historyChanged("the cluster's id changed from \(clusterID) to \(header.clusterID)")))
+            effects.append(.note(.historyChanged("the cluster ID changed from \(clusterID) to \(header.clusterID)")))
             historyChanged = true
         } else if hasContent, listing.revision < position {
             // A linearizable list is not behind: this is another history, say a restored backup.

@@ -218,7 +218,7 @@ struct FollowerCore {
         }
         fragments += response.events
         guard fragments.count <= Self.fragmentEventsMax else {
-            return listAnew("more than \(Self.fragmentEventsMax) changes in one answer", now: now)
+            return listAnew("more than \(Self.fragmentEventsMax) changes in one response", now: now)
         }
         if response.fragment { return effects }
         let batches = batches(of: fragments)
@@ -232,14 +232,14 @@ struct FollowerCore {
     private mutating func doubt(about header: EtcdResponseHeader) -> String? {
         if clusterID != 0, header.clusterID != clusterID {
             historyChanged = true
-            return "the cluster's id changed from \(clusterID) to \(header.clusterID)"
+            return "the cluster ID changed from \(clusterID) to \(header.clusterID)"
         }
         guard phase == .opening, !isConfirmed else {
             raftTerm = max(raftTerm, header.raftTerm)
             return nil
         }
         if header.revision < position { return "the revision went back from \(position) to \(header.revision)" }
-        if header.raftTerm < raftTerm { return "the term went back from \(raftTerm) to \(header.raftTerm)" }
+        if header.raftTerm < raftTerm { return "the Raft term went back from \(raftTerm) to \(header.raftTerm)" }
         raftTerm = header.raftTerm
         return nil
     }
@@ -309,10 +309,10 @@ struct FollowerCore {
             return now >= wakeAt ? connect() : []
         case .opening:
             guard now - lastMessage > timings.watchCreation else { return [] }
-            return fail(GRPCStatus(.unavailable, "the watch was not created in time"), now: now, random: &random)
+            return fail(GRPCStatus(.unavailable, "timed out creating the watch"), now: now, random: &random)
         case .watching:
             guard now - lastMessage <= timings.silence else {
-                return fail(GRPCStatus(.unavailable, "the watch is silent"), now: now, random: &random)
+                return fail(GRPCStatus(.unavailable, "the watch stopped responding"), now: now, random: &random)
             }
             var effects = audit(now: now, random: &random)
             if now >= nextProgress {

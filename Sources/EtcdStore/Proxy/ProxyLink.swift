@@ -139,7 +139,7 @@ final class ProxyLink: Sendable {
         let end = ContinuousClock.now + Self.tryTime
         let preferred = preferred()
         let order = endpoints.filter { $0.description == preferred } + endpoints.filter { $0.description != preferred }
-        var problem = "no member was reached in time"
+        var problem = "timed out connecting to every endpoint"
         for endpoint in order {
             let left = end - ContinuousClock.now
             guard left > .zero, !Task.isCancelled else { break }

@@ -59,7 +59,8 @@ final class ProxyStream: GRPCStreamHandler {
         guard !isClosed else { return }
         if requestBytes.add(message, bound: Self.requestBytesMax), case .enqueued = requests.yield(message) { return }
         counters.unsentRequests.count()
-        stream.finish(GRPCStatus(.resourceExhausted, "regdns: the etcd cluster does not take the requests so fast"))
+        stream.finish(
+            GRPCStatus(.resourceExhausted, "regdns: requests arrive faster than the etcd cluster accepts them"))
     }
 
     func endOfRequests() { requests.finish() }

@@ -69,7 +69,7 @@ final class ClusterWriter: Sendable {
     private func tryApply(_ wishes: [Intent]) async throws(RegistryError) -> Receipt {
         let intents = wishes.flatMap { $0.placed(by: registry.layout) }
         guard hasContent() else {
-            throw .unavailable(reason: "the etcd cluster has not been read yet", retryAfterSeconds: 1)
+            throw .unavailable(reason: "the initial sync with etcd has not finished", retryAfterSeconds: 1)
         }
         for intent in intents { try check(intent) }
         var distrusted: Set<LeaseID> = []
@@ -89,7 +89,7 @@ final class ClusterWriter: Sendable {
             case .leaseGone(let lease): distrusted.insert(lease)
             }
         }
-        throw .unavailable(reason: "the keys keep changing under the write", retryAfterSeconds: 1)
+        throw .unavailable(reason: "concurrent writes keep changing the keys", retryAfterSeconds: 1)
     }
 
     private func check(_ intent: Intent) throws(RegistryError) {
@@ -97,7 +97,7 @@ final class ClusterWriter: Sendable {
         guard keys.keeps(namespace) else {
             throw .invalid(
                 field: "namespace", value: String(namespace.tenant.prefix(64)),
-                expected: "one that has a place in the etcd cluster")
+                expected: "a namespace that can be stored in etcd")
         }
         switch intent {
         case .put, .renew, .reassert: if keys.there(namespace, key) != nil { return }
@@ -108,8 +108,8 @@ final class ClusterWriter: Sendable {
         throw .invalid(
             field: "key", value: String(decoding: key.prefix(64), as: UTF8.self),
             expected: isReserved
-                ? "a key that this node does not need for itself"
-                : "a key below \(String(decoding: keys.range.lower, as: UTF8.self)), which this node follows")
+                ? "a key that is not reserved for regdns"
+                : "a key below \(String(decoding: keys.range.lower, as: UTF8.self)), this node's --path-prefix")
     }
 
     private enum Attempt {
@@ -348,20 +348,20 @@ extension RegistryError {
         case .invalidArgument where status.message.contains("too large"):
             self = .limitExceeded(limit: "value_bytes", value: 1_572_865, bound: 1_572_864)
         case .permissionDenied:
-            self = .unavailable(reason: "the etcd cluster forbids it: \(status.message)", retryAfterSeconds: 30)
+            self = .unavailable(reason: "the etcd cluster denied the write: \(status.message)", retryAfterSeconds: 30)
         case .resourceExhausted where status.message.contains("larger than max"):
             self = .limitExceeded(limit: "value_bytes", value: 1_572_865, bound: 1_572_864)
         case .resourceExhausted where status.message.contains("space exceeded"):
-            self = .unavailable(reason: "the etcd cluster has no room: \(status.message)", retryAfterSeconds: 30)
+            self = .unavailable(reason: "the etcd cluster is out of space: \(status.message)", retryAfterSeconds: 30)
         case .resourceExhausted:
             // "too many requests", or as many as one connection carries: nothing was done, and it is over in a moment.
             self = .unavailable(reason: "the etcd cluster is busy: \(status.message)", retryAfterSeconds: 1)
         case .deadlineExceeded, .unknown:
             self = .unavailable(
-                reason: "the etcd cluster did not answer in time, whether it wrote is not known: \(status.message)",
+                reason: "etcd timed out, so the write may or may not have been applied: \(status.message)",
                 retryAfterSeconds: 2)
         default:
-            self = .unavailable(reason: "the etcd cluster cannot be written: \(status)", retryAfterSeconds: 2)
+            self = .unavailable(reason: "cannot write to the etcd cluster: \(status)", retryAfterSeconds: 2)
         }
     }
 }

@@ -83,7 +83,7 @@ final class KeepAlives: Sendable {
         let stream = try state.withLock { state throws(GRPCStatus) -> GRPCClientStream? in
             guard !state.isOver else { throw Self.stopping }
             guard state.count < Self.waitersMax else {
-                throw GRPCStatus(.resourceExhausted, "\(Self.waitersMax) renewals are under way")
+                throw GRPCStatus(.resourceExhausted, "too many pending lease renewals (limit \(Self.waitersMax))")
             }
             if state.stream == nil, !state.isReopening { try open(&state) }
             let isFirst = state.waiting[lease.rawValue]?.isEmpty ?? true
@@ -130,7 +130,7 @@ final class KeepAlives: Sendable {
                 let answer: EtcdLeaseKeepAliveResponse = try ClusterConnection.message(in: message)
                 for waiter in answered(answer.id) { waiter.promise.fulfil(.success(answer.ttl)) }
             }
-            fail(stream.call, GRPCStatus(.unavailable, "the cluster ended the renewals"))
+            fail(stream.call, GRPCStatus(.unavailable, "etcd closed the keep-alive stream"))
         } catch {
             stream.call.cancel()
             guard connection.wantsAnotherToken(error), beginReopening(stream.call) else {
@@ -201,7 +201,7 @@ final class KeepAlives: Sendable {
             return late
         }
         for waiter in late {
-            waiter.promise.fulfil(.failure(GRPCStatus(.deadlineExceeded, "the cluster did not renew in time")))
+            waiter.promise.fulfil(.failure(GRPCStatus(.deadlineExceeded, "the lease renewal timed out")))
         }
     }
 }

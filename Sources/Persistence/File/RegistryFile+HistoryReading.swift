@@ -12,7 +12,7 @@ extension SQLiteDatabase {
             guard HistoryTable.checksum(revision, after: after, bytes) == statement.integer(3),
                 let kept = HistoryBytes.decode(bytes)
             else {
-                reading.problems.append("the changes through revision \(revision) are not what was written")
+                reading.problems.append("the history up to revision \(revision) is corrupt")
                 return
             }
             if after != through { (batches, compacted) = ([], after) }

@@ -20,7 +20,7 @@ extension SQLiteDatabase {
     /// - Parameter reader: that of the registry which will have it.
     func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileReading {
         var reading = FileReading()
-        try reading.attempt("facts") { (reading) throws(SQLiteError) in try readFacts(&reading) }
+        try reading.attempt("metadata") { (reading) throws(SQLiteError) in try readFacts(&reading) }
         if isExclusive || !readBothEnds(&reading, reader) { try readEntries(&reading) }
         try reading.attempt("leases") { (reading) throws(SQLiteError) in try readLeases(&reading) }
         try reading.attempt("origins") { (reading) throws(SQLiteError) in try readOrigins(&reading) }
@@ -44,7 +44,7 @@ extension SQLiteDatabase {
             sum.add(name)
             sum.add(value)
             guard sum.value == statement.integer(2) else {
-                reading.problems.append("the fact \(name) is not what was written")
+                reading.problems.append("the metadata field \(name) has a wrong checksum")
                 continue
             }
             switch name {
@@ -127,13 +127,13 @@ extension SQLiteDatabase {
                 return true
             }
             if !reading.isInOrder {
-                reading.problems.append("a page of registrations stands in the place of another one")
+                reading.problems.append("the entries table has a misplaced page")
                 reading.dropRepeated()
             }
         } catch {
             guard error.kind == .damaged else { throw error }
-            reading.problems.append("the table of registrations has a damaged page: \(error)")
-            try reading.attempt("registrations") { (reading) throws(SQLiteError) in
+            reading.problems.append("the entries table has a damaged page: \(error)")
+            try reading.attempt("entries") { (reading) throws(SQLiteError) in
                 try forEachRow("ORDER BY 1 DESC, 2 DESC") { row, isSound in
                     guard Place(namespace: row.namespace, key: row.key) != seen else { return false }
                     changed += reading.add(row, isSound: isSound) ? 0 : 1
@@ -142,7 +142,7 @@ extension SQLiteDatabase {
             }
             reading.dropRepeated()
         }
-        if changed > 0 { reading.problems.append("\(changed) registrations or removals are not what was written") }
+        if changed > 0 { reading.problems.append("\(changed) entries or tombstones are corrupt") }
     }
 
     private func forEachRow(_ order: String, _ body: (Row, Bool) -> Bool) throws(SQLiteError) {
@@ -177,7 +177,7 @@ extension SQLiteDatabase {
                 id: LeaseID(statement.integer(0)), milliseconds: statement.integer(1), isShared: true,
                 isSuspended: statement.integer(2) != 0, home: statement.isNull(3) ? nil : statement.text(3))
             guard RegistryFile.checksum(of: lease) == statement.integer(4), lease.id.rawValue != 0 else {
-                reading.problems.append("the lease \(lease.id.rawValue) is not what was written")
+                reading.problems.append("lease \(lease.id.rawValue) has a wrong checksum")
                 continue
             }
             reading.content.leases.append(lease)
@@ -207,7 +207,7 @@ extension SQLiteDatabase {
         while try statement.step() {
             let (key, note) = (statement.bytes(0), statement.bytes(1))
             guard RegistryFile.checksum(of: note, key) == statement.integer(2) else {
-                reading.problems.append("a note is not what was written")
+                reading.problems.append("a row of the notes table has a wrong checksum")
                 continue
             }
             reading.notes[key] = note
@@ -224,7 +224,7 @@ extension SQLiteDatabase {
                     floor: UInt64(bitPattern: statement.integer(3)))
             }
             guard let kept, OriginText.checksum(origin, kept) == statement.integer(4) else {
-                reading.problems.append("what is known of origin \(String(origin, radix: 16)) is not what was written")
+                reading.problems.append("the replication state of origin \(String(origin, radix: 16)) is corrupt")
                 continue
             }
             reading.content.origins[origin] = kept

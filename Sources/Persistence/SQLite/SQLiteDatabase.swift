@@ -80,7 +80,7 @@ import CSQLite
         var pages: Int32 = 0
         let code = unsafe sqlite3_wal_checkpoint_v2(handle, nil, mode, &pages, nil)
         guard code & 0xff != SQLITE_BUSY else {
-            throw SQLiteError(code: code, message: "another program is using the log")
+            throw SQLiteError(code: code, message: "another program is using the write-ahead log")
         }
         guard code == SQLITE_OK else { throw unsafe Self.error(code, handle) }
         return max(0, Int(pages))

@@ -154,7 +154,7 @@ final class InstanceTable: Sendable {
         let key = RedisKey(reading.key)
         let content: Content
         do throws(UnusableValue) {
-            guard let key else { throw UnusableValue(description: "the key names no instance") }
+            guard let key else { throw UnusableValue(description: "the key does not contain an instance ID") }
             content = try self.content(value, at: key)
         } catch {
             if row.place != nil { remove(row, reading.key, &news) }

@@ -65,7 +65,7 @@ final class RedisFollower: Sendable {
         }
         guard isNews else { return }
         logger.warning(
-            "Redis cannot be followed; names are answered from the last state",
+            "cannot sync with Redis; serving cached data",
             metadata: ["reason": "\(reason)", "next_try_ms": "\(pause)"])
     }
 
@@ -81,7 +81,7 @@ final class RedisFollower: Sendable {
         try await news.listen(subscription) { [hints, counters, logger] value in
             if case .refusal(let refusal) = value {
                 logger.notice(
-                    "Redis does not tell what changes; its keys are read all the time",
+                    "cannot subscribe to Redis keyspace events; polling instead",
                     metadata: ["reason": "\(refusal)"])
             }
             if hints.take(value) { counters.events.count() }
@@ -127,7 +127,7 @@ final class RedisFollower: Sendable {
             return facts.staleSince != nil
         }
         guard wasStale else { return }
-        logger.info("following Redis", metadata: ["server": "\(connection.server)"])
+        logger.info("synced with Redis", metadata: ["server": "\(connection.server)"])
     }
 
     // MARK: Reading
@@ -143,7 +143,7 @@ final class RedisFollower: Sendable {
             let page = try await connection.call(
                 RESPCommand("SCAN", [cursor, Array("MATCH".utf8), RedisKey.pattern], "COUNT \(Self.pageKeys)"))
             guard let parts = page.elements, parts.count == 2, let next = parts[0].octets, let keys = parts[1].elements
-            else { throw .lost("SCAN was not answered with a cursor and keys") }
+            else { throw .lost("the SCAN response does not contain a cursor and keys") }
             cursor = next
             try await read(keys.compactMap(\.octets), over: connection)
             if try await !readNews(over: connection) { isWhole = false }
@@ -167,7 +167,7 @@ final class RedisFollower: Sendable {
                 [RESPCommand("MGET", page)] + page.map { RESPCommand("PTTL", [$0]) })
             for case .refusal(let refusal) in answers.values { throw .refused(refusal) }
             guard let values = answers.values.first?.elements, values.count == page.count else {
-                throw .lost("MGET was not answered with as many values as keys")
+                throw .lost("the MGET response does not have one value per key")
             }
             let readings = page.indices.map { place in
                 InstanceTable.Reading(

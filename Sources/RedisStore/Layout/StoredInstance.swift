@@ -32,7 +32,9 @@ extension StoredInstance {
     init(_ bytes: [UInt8], id: String, address: Address) throws(UnusableValue) {
         let value = try Self.parse(bytes)
         let service = try value.text("ServiceName")
-        guard !service.isEmpty, !service.utf8.contains(0) else { throw UnusableValue(description: "no ServiceName") }
+        guard !service.isEmpty, !service.utf8.contains(0) else {
+            throw UnusableValue(description: "ServiceName is missing or invalid")
+        }
         let endpoint = value.member("Endpoint") ?? .null
         let further = try Extension(value.member("Extension") ?? .null)
         let endpointText = try endpoint.text("Value")
@@ -64,7 +66,7 @@ extension StoredInstance {
         let text = try value.text("Metadata")
         if text.isEmpty { return nil }
         guard let octets = Base64Text.decode(text.utf8), let json = try? JSONText.compact(octets) else {
-            throw UnusableValue(description: "Metadata is not JSON in base64")
+            throw UnusableValue(description: "Metadata is not Base64-encoded JSON")
         }
         return json
     }
@@ -74,7 +76,7 @@ extension JSONValue {
     /// A text member; empty when there is none.
     fileprivate func text(_ name: String) throws(UnusableValue) -> String {
         guard let value = member(name) else { return "" }
-        guard let text = value.stringValue else { throw UnusableValue(description: "\(name) is no text") }
+        guard let text = value.stringValue else { throw UnusableValue(description: "\(name) is not a string") }
         return text
     }
 
@@ -82,7 +84,7 @@ extension JSONValue {
         guard let value = member(name) else { return [] }
         let texts = value.arrayValue?.compactMap(\.stringValue)
         guard let texts, texts.count == value.arrayValue?.count else {
-            throw UnusableValue(description: "\(name) is no list of texts")
+            throw UnusableValue(description: "\(name) is not an array of strings")
         }
         return texts
     }
@@ -170,7 +172,7 @@ private struct Extension {
 
     init(_ value: JSONValue) throws(UnusableValue) {
         if case .null = value { return }
-        guard case .object = value else { throw UnusableValue(description: "Extension is no object") }
+        guard case .object = value else { throw UnusableValue(description: "Extension is not an object") }
         // Amalgam8 keeps Eureka's instance as a text within.
         if let text = value.member("eureka")?.stringValue, let json = try? JSONText.compact(Array(text.utf8)),
             json.first == UInt8(ascii: "{")

@@ -15,7 +15,9 @@ struct RedisWriter: Sendable {
     private static let attemptsMax = 8
 
     private func connection() throws(RegistryError) -> RESPConnection {
-        guard hasContent() else { throw .unavailable(reason: "Redis has not been read yet", retryAfterSeconds: 1) }
+        guard hasContent() else {
+            throw .unavailable(reason: "the initial sync with Redis has not finished", retryAfterSeconds: 1)
+        }
         do throws(RESPError) {
             return try client.connection()
         } catch {
@@ -42,7 +44,7 @@ struct RedisWriter: Sendable {
     ) async throws(RegistryError) -> (values: [RESPValue], serial: UInt64) {
         let answers = try await send([RESPCommand("MULTI")] + commands + [RESPCommand("EXEC")], over: connection)
         guard let values = answers.values.last?.elements, values.count == commands.count else {
-            throw .unavailable(reason: "Redis did not carry out a transaction", retryAfterSeconds: 1)
+            throw .unavailable(reason: "Redis aborted the transaction", retryAfterSeconds: 1)
         }
         for case .refusal(let refusal) in values { throw RegistryError(.refused(refusal)) }
         return (values, answers.serial)
@@ -139,7 +141,7 @@ struct RedisWriter: Sendable {
             counters.restoredWrites.count()
             (wanted, remaining, expected) = (covered, before.remaining, renewed)
         }
-        throw .unavailable(reason: "the instance keeps changing under its renewal", retryAfterSeconds: 1)
+        throw .unavailable(reason: "concurrent writes keep changing the instance", retryAfterSeconds: 1)
     }
 
     private func gone(_ key: RedisKey, _ serial: UInt64) -> RegistryError {

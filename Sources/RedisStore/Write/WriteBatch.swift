@@ -123,22 +123,24 @@ extension RegistryError {
     fileprivate static func separatorInName(_ namespace: Namespace) -> RegistryError {
         .invalid(
             field: "namespace", value: String(namespace.tenant.prefix(64)),
-            expected: "a name without \":inst:\", which separates it from the id in Redis")
+            expected: "a name without \":inst:\", the separator in Redis keys")
     }
 
     /// The one place where what Redis says becomes ours.
     init(_ error: RESPError) {
         switch error {
         case .unavailable(let reason):
-            self = .unavailable(reason: "Redis cannot be written: \(reason)", retryAfterSeconds: 2)
+            self = .unavailable(reason: "cannot write to Redis: \(reason)", retryAfterSeconds: 2)
         case .lost(let reason):
             self = .unavailable(
-                reason: "Redis did not answer, whether it wrote is not known: \(reason)", retryAfterSeconds: 2)
+                reason: "Redis did not respond, so the write may or may not have been applied: \(reason)",
+                retryAfterSeconds: 2)
         case .refused(let refusal):
             switch refusal.code {
-            case "NOPERM": self = .unavailable(reason: "Redis forbids it: \(refusal)", retryAfterSeconds: 30)
-            case "OOM", "MISCONF": self = .unavailable(reason: "Redis has no room: \(refusal)", retryAfterSeconds: 30)
-            default: self = .unavailable(reason: "Redis refused it: \(refusal)", retryAfterSeconds: 2)
+            case "NOPERM": self = .unavailable(reason: "Redis denied the write: \(refusal)", retryAfterSeconds: 30)
+            case "OOM", "MISCONF":
+                self = .unavailable(reason: "Redis is out of memory or disk space: \(refusal)", retryAfterSeconds: 30)
+            default: self = .unavailable(reason: "Redis refused the write: \(refusal)", retryAfterSeconds: 2)
             }
         }
     }

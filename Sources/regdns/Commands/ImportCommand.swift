@@ -178,8 +178,8 @@ struct ImportCommand: AsyncParsableCommand {
         if more > 0 { StandardStreams.complain("regdns: \(place): \(more) more lines were refused") }
         if summary.leases > 0, !isDry {
             StandardStreams.complain(
-                "regdns: imported entries with a lease: \(summary.leases); they expire unless their services renew them, "
-                    + "or you import them with '--lease never'")
+                "regdns: imported entries with a lease: \(summary.leases); they expire unless their services renew "
+                    + "them, or you import them with '--lease never'")
         }
     }
 }

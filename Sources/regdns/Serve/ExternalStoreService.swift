@@ -43,7 +43,7 @@ struct ExternalStoreService: Service, ServerPart {
     private func tellOfUnreadSettings() {
         guard let (key, copy) = unreadSettings, copy.entry(namespace: .default, key: key) != nil else { return }
         logger.warning(
-            "the store has settings for all nodes that could not be read at the start; a restart takes them over",
+            "the store has shared settings that were unavailable at startup; restart to apply them",
             metadata: ["key": "\(String(decoding: key, as: UTF8.self))"])
     }
 
@@ -75,7 +75,7 @@ struct ExternalStoreService: Service, ServerPart {
         if status.hasContent, let seconds = status.staleSeconds {
             let why = status.problem.map { ": \($0)" } ?? ""
             list.append(
-                .init(what: "store", why: "not followed for \(Int(seconds)) s, answers are as of then\(why)"))
+                .init(what: "store", why: "out of sync for \(Int(seconds)) s, serving cached data\(why)"))
         }
         if let problem = connection.tls?.problem { list.append(.init(what: "certificates", why: problem)) }
         return list
@@ -86,11 +86,11 @@ struct ExternalStoreService: Service, ServerPart {
         return [
             MetricFamily(
                 "regdns_store_stale_seconds", .gauge,
-                help: "For how long \(noun) behind this node has not been followed, in seconds; 0 while it is.",
+                help: "Seconds since this node was last in sync with \(noun); 0 while it is in sync.",
                 value: Int(status.staleSeconds ?? 0)),
             MetricFamily(
                 "regdns_store_revision", .gauge,
-                help: "Revision of \(noun) behind this node that its copy has reached.",
+                help: "Latest revision of \(noun) that this node has applied.",
                 value: Int(clamping: status.revision)),
         ]
             + store.figures.map { figure in
