@@ -60,13 +60,13 @@ struct ClientOptionsTests {
         let trust = ["--cacert", authority.certificate]
         let cases: [(flags: [String], status: Int32, advice: String)] = [
             ([secure.http.replacing("https:", with: "http:")], 1, "requires HTTPS, but the request used plain HTTP"),
-            ([plain.http.replacing("http:", with: "https:")], 3, "this port does not use TLS"),
+            ([plain.http.replacing("http:", with: "https:")], 3, "use an http:// URL in --server"),
             ([secure.http], 3, "pass the CA that signed it with --cacert"),
             ([secure.http.replacing("127.0.0.1", with: "localhost")] + trust, 3, "address from the certificate"),
             ([secure.http] + trust, 3, "pass a client certificate with --cert"),
         ]
         for (flags, status, advice) in cases {
-            for command in ["ready", "list"] {
+            for command in ["ready", "watch"] {
                 let ended = try await RegdnsProcess.run([command, "--server"] + flags)
                 #expect(ended.status == status && ended.errors.contains(advice), "\(command) \(flags): \(ended)")
             }

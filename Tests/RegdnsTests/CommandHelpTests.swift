@@ -20,6 +20,8 @@ struct CommandHelpTests {
             let examples = parts.dropFirst().flatMap { $0.split(separator: "\n") }
             #expect(examples.contains { $0.contains("regdns ") }, "\(command)")
             #expect(examples.allSatisfy { $0.count < 80 }, "\(command)")
+            let usage = RegdnsCommand.usageString(for: command)
+            #expect(usage.split(separator: "\n").allSatisfy { "USAGE: \($0)".count <= 80 }, "\(usage)")
             let lines = parts.first?.split(separator: "\n") ?? []
             #expect(lines.allSatisfy { $0.hasSuffix(".") || $0.hasSuffix(":") || $0.hasPrefix("  ") }, "\(command)")
         }

@@ -76,13 +76,7 @@ package final class EventReader {
         var headers: HTTPHeaders = ["Accept": "text/event-stream"]
         if let lastID { headers.add(name: "Last-Event-ID", value: lastID) }
         let (head, body) = try await link.open(path, headers: headers, silence: Self.silence)
-        guard head.status == .ok else {
-            body.finish()
-            let status = Int(head.status.code)
-            // Streams are bounded, and a server may have lost its store.
-            let code: RegdnsError.Code = status == 401 ? .unauthorized : status >= 500 ? .unreachable : .refused
-            throw link.failure(code, "rejected the event stream request (status \(status))", status: status)
-        }
+        guard head.status == .ok else { throw await rejection(head, body) }
         self.body = body
         parser = EventStreamParser()
         if failures > 0, hasBegun {
@@ -90,6 +84,27 @@ package final class EventReader {
         }
         (hasBegun, failures, connected) = (true, 0, client.time.now())
     }
+
+    /// The error for a response that is not an event stream, with the server's reason if it rejected the request.
+    private nonisolated(nonsending) func rejection(_ head: HTTPResponseHead, _ body: HTTPBody) async -> RegdnsError {
+        var body = body
+        defer { body.finish() }
+        let status = Int(head.status.code)
+        // Streams are bounded, and a server may have lost its store.
+        let code: RegdnsError.Code = status == 401 ? .unauthorized : status >= 500 ? .unreachable : .refused
+        let summary = "rejected the event stream request (status \(status))"
+        guard (400..<500).contains(status) else { return link.failure(code, summary, status: status) }
+        var text: [UInt8] = []
+        while text.count < Self.maxErrorBytes, let chunk = try? await body.next() { text += chunk.readableBytesView }
+        do throws(RegdnsError) {
+            _ = try link.accepted(HTTPReply(status: status, headers: head.headers, body: text))
+            return link.failure(code, summary, status: status)
+        } catch {
+            return link.failure(code, "\(summary): \(error.why)", status: status, tlsCause: error.tlsCause)
+        }
+    }
+
+    private static let maxErrorBytes = 4096
 
     /// Returns when it is time to try again.
     private nonisolated(nonsending) func recover(from error: RegdnsError) async throws(RegdnsError) {

@@ -11,7 +11,7 @@ extension UserError {
 
     private static func remedy(for cause: TLSFailureCause) -> String {
         switch cause {
-        case .peerUsesPlaintext: "this port does not use TLS, so use an http:// URL in --server"
+        case .peerUsesPlaintext: "use an http:// URL in --server"
         case .peerRequiresTLS: "use an https:// URL in --server, with --cacert if a private CA signed the certificate"
         case .untrustedCertificate: "pass the CA that signed it with --cacert or \(ClientVariables.authorities)"
         case .certificateOutsideValidity: "renew the server's certificate, or check the clock of this machine"

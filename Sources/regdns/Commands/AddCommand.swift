@@ -7,6 +7,7 @@ import RegistryClient
 struct AddCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add", abstract: "Register an instance and print its ID.",
+        usage: "regdns add [<options>] <SERVICE> <ENDPOINT>",
         discussion: CommandHelp.discussion(
             """
             The instance expires when its lease runs out without a heartbeat. Use --lease never for a permanent \

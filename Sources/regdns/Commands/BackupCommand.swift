@@ -8,16 +8,16 @@ import Synchronization
 struct BackupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup", abstract: "Save a snapshot of all permanent entries to a file.",
-        discussion: """
+        usage: "regdns backup [<options>] <FILE>",
+        discussion: CommandHelp.discussion(
+            """
             The backup contains permanent instances, definitions, keys, etcd directories and Consul nodes. It omits \
             leased and discovered instances, sessions and locks. With the operator token, or on a server without \
             authentication, it covers all namespaces unless --namespace selects one. The file has mode 0600 and \
             replaces an existing file only once it is complete.
-
-            Examples:
-              regdns backup registry.backup --token-file operator.token
-              regdns backup - | gzip > registry.backup.gz
-            """)
+            """,
+            examples: "regdns backup registry.backup --token-file operator.token",
+            "regdns backup - | gzip > registry.backup.gz"))
 
     @Argument(help: ArgumentHelp("File to write, or - for standard output.", valueName: "FILE"), completion: .file())
     var file: String

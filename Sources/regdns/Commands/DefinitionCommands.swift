@@ -8,6 +8,7 @@ import RegistryStore
 struct DefineCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "define", abstract: "Store the definition of a service.",
+        usage: "regdns define [<options>] <SERVICE> [<FILE>]",
         discussion: CommandHelp.discussion(
             """
             A definition is a JSON object that describes a service, whether or not the service has instances. It is \
@@ -71,6 +72,7 @@ struct DefineCommand: AsyncParsableCommand {
 struct DescribeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "describe", abstract: "Show the definition of a service.",
+        usage: "regdns describe [<options>] <SERVICE>",
         discussion: CommandHelp.discussion(
             """
             JSON output is the text given to 'regdns define', with control characters escaped. Exits with status 1 \
@@ -105,6 +107,7 @@ struct DescribeCommand: AsyncParsableCommand {
 struct DefinitionsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "definitions", abstract: "List all service definitions.",
+        usage: "regdns definitions [<options>]",
         discussion: CommandHelp.discussion(
             examples: "regdns definitions"))
 
@@ -126,6 +129,7 @@ struct DefinitionsCommand: AsyncParsableCommand {
 struct UndefineCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "undefine", abstract: "Delete the definition of a service.",
+        usage: "regdns undefine [<options>] <SERVICE>",
         discussion: CommandHelp.discussion(
             """
             The service's instances stay registered.

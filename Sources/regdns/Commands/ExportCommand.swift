@@ -6,15 +6,15 @@ import RegistryStore
 struct ExportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "export", abstract: "Write the entries of one namespace as JSON Lines.",
-        discussion: """
+        usage: "regdns export [<options>] [<FILE>]",
+        discussion: CommandHelp.discussion(
+            """
             The file contains instances, definitions, keys and Consul state, including leased entries, and can be \
             edited and loaded with 'regdns import'. With the operator token, --namespace selects the namespace. For \
             disaster recovery, use 'regdns backup' instead.
-
-            Examples:
-              regdns export registry.jsonl
-              regdns export --namespace shop --token-file operator.token > shop.jsonl
-            """)
+            """,
+            examples: "regdns export registry.jsonl",
+            "regdns export --namespace shop --token-file operator.token > shop.jsonl"))
 
     @Argument(
         help: ArgumentHelp("File to write (default: standard output).", valueName: "FILE"), completion: .file())

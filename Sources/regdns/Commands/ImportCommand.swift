@@ -9,17 +9,17 @@ import RegistryStore
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import", abstract: "Load a file written by 'regdns export' into one namespace.",
-        discussion: """
-            Existing entries are replaced where they differ, and nothing is deleted. To resume an interrupted import, \
-            run it again. Refused lines are listed at the end, and the exit status is then 1.
+        usage: "regdns import [<options>] [<FILE>]",
+        discussion: CommandHelp.discussion(
+            """
+            Existing entries are replaced where they differ, and nothing is deleted. To resume an interrupted \
+            import, run it again. Refused lines are listed at the end, and the exit status is then 1.
 
             Imported entries with a lease expire unless their services renew them. Use --lease never to make them \
             permanent. With the operator token, --namespace selects the namespace.
-
-            Examples:
-              regdns import registry.jsonl --dry-run
-              regdns export --server old:8080 | regdns import --server new:8080
-            """)
+            """,
+            examples: "regdns import registry.jsonl --dry-run",
+            "regdns export --server old:8080 | regdns import --server new:8080"))
 
     @Argument(
         help: ArgumentHelp("File to read (default: standard input).", valueName: "FILE"), completion: .file())

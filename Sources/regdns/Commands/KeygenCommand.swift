@@ -7,6 +7,7 @@ import Tokens
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keygen", abstract: "Generate a gossip key, a token or a user entry.",
+        usage: "regdns keygen [<options>] <gossip|token|user|dnssec> [<NAME>]",
         discussion: CommandHelp.discussion(
             """
             'gossip' generates 32 random bytes in base64, for --gossip-key-file.

@@ -16,6 +16,7 @@ struct KeysCommand: AsyncParsableCommand {
     struct RotateKeys: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "rotate", abstract: "Replace the gossip key on every node.",
+            usage: "regdns keys rotate [<options>] --old <FILE> --new <FILE>",
             discussion: CommandHelp.discussion(
                 """
                 Installs the new key on every member, switches every member to it, and then removes the old key. All \

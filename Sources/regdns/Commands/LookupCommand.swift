@@ -7,6 +7,7 @@ import JSON
 struct LookupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "lookup", abstract: "Send a DNS query and print the answer.",
+        usage: "regdns lookup [<options>] <NAME> [<TYPE>]",
         discussion: CommandHelp.discussion(
             """
             Prints the data of each answer record on its own line, like 'dig +short'. If NAME is an IP address, \

@@ -6,6 +6,7 @@ import RegistryStore
 struct MembersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "members", abstract: "List the members of the cluster.",
+        usage: "regdns members [<options>]",
         discussion: CommandHelp.discussion(
             """
             RTT is the round-trip time of the server's last probe of the member. READY is the readiness that the \

@@ -6,6 +6,7 @@ import RegistryStore
 struct GetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "get", abstract: "Show the instances of a service.",
+        usage: "regdns get [<options>] <SERVICE>",
         discussion: CommandHelp.discussion(
             """
             Exits with status 1 if no instance matches.
@@ -61,6 +62,7 @@ struct GetCommand: AsyncParsableCommand {
 struct ListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list", abstract: "List services with their tags and instance counts.",
+        usage: "regdns list [<options>]",
         discussion: CommandHelp.discussion(
             """
             NAME is the DNS name that resolves to the instances that are UP.
@@ -89,6 +91,7 @@ struct ListCommand: AsyncParsableCommand {
 struct DeleteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "delete", abstract: "Deregister one instance or a whole service.",
+        usage: "regdns delete [<options>] <SERVICE[/ID]>",
         discussion: CommandHelp.discussion(
             examples: "regdns delete web/web-1", "regdns delete web"))
 
@@ -127,6 +130,7 @@ struct DeleteCommand: AsyncParsableCommand {
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Show a node's health, configuration and counts.",
+        usage: "regdns status [<options>]",
         discussion: CommandHelp.discussion(
             """
             Exits with status 1 if the node is not ready.

@@ -8,6 +8,7 @@ import NIOHTTP1
 struct ReadyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ready", abstract: "Check whether a node is ready, or wait until it is.",
+        usage: "regdns ready [<options>]",
         discussion: CommandHelp.discussion(
             """
             Exits with status 0 if the node is ready, 1 if it is not, and 3 if it is unreachable. In a container \

@@ -6,16 +6,17 @@ import Glibc
 struct RestoreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "restore", abstract: "Restore a backup to a running server or cluster.",
-        discussion: """
-            The whole file is validated before anything is written. Entries are written as new versions, so a restore \
-            through one node takes effect on every node. Leased and discovered instances, sessions and locks are never \
-            changed. Use --namespace to restore one namespace of the backup. It is safe to run a restore again.
-
-            Examples:
-              regdns restore registry.backup --dry-run
-              regdns restore registry.backup --token-file operator.token
-              gunzip -c registry.backup.gz | regdns restore - --prune --yes
-            """)
+        usage: "regdns restore [<options>] <FILE>",
+        discussion: CommandHelp.discussion(
+            """
+            The whole file is validated before anything is written. Entries are written as new versions, so a \
+            restore through one node takes effect on every node. Leased and discovered instances, sessions and locks \
+            are never changed. Use --namespace to restore one namespace of the backup. It is safe to run a restore \
+            again.
+            """,
+            examples: "regdns restore registry.backup --dry-run",
+            "regdns restore registry.backup --token-file operator.token",
+            "gunzip -c registry.backup.gz | regdns restore - --prune --yes"))
 
     @Argument(
         help: ArgumentHelp("File written by 'regdns backup', or - for standard input.", valueName: "FILE"),

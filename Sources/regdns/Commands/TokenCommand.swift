@@ -8,6 +8,7 @@ import Tokens
 struct TokenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Issue a client token (JWT) for a namespace.",
+        usage: "regdns token [<options>] --namespace <NAME>",
         discussion: CommandHelp.discussion(
             """
             The token is for servers that run with --auth jwt. The --jwt-* settings come from the same flags, \

@@ -5,6 +5,7 @@ import JSON
 struct TopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "top", abstract: "Show a live view of a node and its services.",
+        usage: "regdns top [<options>]",
         discussion: CommandHelp.discussion(
             """
             Shows health, query rate, latency, members, sources, services and recent changes, and refreshes once a \

@@ -8,6 +8,7 @@ import RegistryClient
 struct WatchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "watch", abstract: "Print registry changes until interrupted.",
+        usage: "regdns watch [<options>] [<SERVICE>]",
         discussion: CommandHelp.discussion(
             """
             If the connection is lost, the command reconnects and resumes where it stopped.
