@@ -257,6 +257,7 @@ let package = Package(
             ],
             path: "Tests/Simulation"),
         .testTarget(name: "BasicsTests", dependencies: ["Basics"]),
+        .testTarget(name: "BackupTests", dependencies: ["Backup"]),
         .testTarget(name: "JSONTests", dependencies: ["JSON", "RegdnsTestKit"]),
         .testTarget(name: "CryptographyTests", dependencies: ["Cryptography", "RegdnsTestKit"]),
         .testTarget(name: "TokensTests", dependencies: ["Cryptography", "RegdnsTestKit", "Tokens"]),

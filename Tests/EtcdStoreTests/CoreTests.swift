@@ -306,11 +306,11 @@ struct CoreTests {
         script.hand(.watched(answer, epoch: script.core.epoch))
         #expect(script.core.position == 40, "progress may overtake events in versions before 3.4.25")
         _ = script.wait(44_000)
-        #expect(script.wait(2_000).first == "lost: unavailable: the watch is silent")
+        #expect(script.wait(2_000).first == "lost: unavailable: the watch stopped responding")
         // A watch that is never created.
         _ = script.wait(6_000)
         script.hand(.connected(epoch: script.core.epoch))
-        #expect(script.wait(5_500).first == "lost: unavailable: the watch was not created in time")
+        #expect(script.wait(5_500).first == "lost: unavailable: timed out creating the watch")
     }
 
     @Test("every ten minutes everything is compared beside the watch")

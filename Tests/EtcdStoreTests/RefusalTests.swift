@@ -11,12 +11,12 @@ struct RefusalTests {
         "Each refusal says when to come again",
         arguments: [
             (GRPCStatus(.resourceExhausted, "etcdserver: too many requests"), 1...2, "busy"),
-            (GRPCStatus(.resourceExhausted, "65536 renewals are under way"), 1...2, "busy"),
+            (GRPCStatus(.resourceExhausted, "too many pending lease renewals (limit 65536)"), 1...2, "busy"),
             (GRPCStatus(.resourceExhausted, "10000 calls are under way on a connection"), 1...2, "busy"),
-            (GRPCStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded"), 30...30, "no room"),
-            (GRPCStatus(.permissionDenied, "etcdserver: permission denied"), 30...30, "forbids"),
-            (GRPCStatus(.unavailable, "etcdserver: no leader"), 1...2, "cannot be written"),
-            (GRPCStatus(.unknown, "context deadline exceeded"), 1...2, "not known"),
+            (GRPCStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded"), 30...30, "out of space"),
+            (GRPCStatus(.permissionDenied, "etcdserver: permission denied"), 30...30, "denied the write"),
+            (GRPCStatus(.unavailable, "etcdserver: no leader"), 1...2, "cannot write to"),
+            (GRPCStatus(.unknown, "context deadline exceeded"), 1...2, "may or may not"),
         ])
     func retry(status: GRPCStatus, seconds: ClosedRange<Int>, words: String) {
         guard case .unavailable(let reason, let retry) = RegistryError(status) else {

@@ -120,7 +120,7 @@ struct DamageTests {
         }
         let start = try salvaged(directory)
         #expect(start.entries == Self.count - 1)
-        #expect(start.damage?.problems == ["1 registrations or removals are not what was written"])
+        #expect(start.damage?.problems == ["1 entries or tombstones are corrupt"])
     }
 
     /// SQLite reads nothing of a file whose tables it cannot make out; a name that it does not need may be any.
@@ -175,7 +175,7 @@ struct DamageTests {
         ])
         let crashed = try directory.copy()
         try FileManager.default.removeItem(atPath: crashed.file)
-        #expect(try salvaged(crashed).damage?.problems == ["registry.db is missing beside its log"])
+        #expect(try salvaged(crashed).damage?.problems == ["registry.db is missing but its write-ahead log exists"])
     }
 
     @Test("A crash while the sound part is put in the place of the damaged file")
@@ -235,7 +235,7 @@ struct DamageTests {
     func second() throws {
         let directory = try TemporaryDirectory()
         let first = try DataDirectory(path: directory.path)
-        #expect(refusal(directory)?.reason == "another process uses it")
+        #expect(refusal(directory)?.reason == "is in use by another process")
         withExtendedLifetime(first) {}
     }
 
@@ -254,7 +254,7 @@ struct DamageTests {
         _ = try second?.open()
         second = nil
         let refusal = #expect(throws: DataDirectoryError.self) { try first.takeAgain(nil) }
-        #expect(refusal?.reason.contains("another process has kept registrations there") == true)
+        #expect(refusal?.reason.contains("with data from another process") == true)
         try FileManager.default.removeItem(atPath: path + "/registry.db")
         try first.takeAgain(nil)
         #expect(throws: DataDirectoryError.self) { try DataDirectory(path: path) }

@@ -66,10 +66,10 @@ import Testing
 
     @Test(arguments: [
         ("-WRONGPASS invalid username-password pair\r\n", "WRONGPASS"),
-        ("-NOAUTH HELLO must be called\r\n", "asks for a password"),
-        ("%1\r\n+role\r\n+replica\r\n", "it is a replica"),
+        ("-NOAUTH HELLO must be called\r\n", "requires a password"),
+        ("%1\r\n+role\r\n+replica\r\n", "the server is a replica"),
         ("%2\r\n+role\r\n+master\r\n+mode\r\n+cluster\r\n", "Redis Cluster"),
-        ("HTTP/1.1 400 Bad Request\r\n", "not RESP"),
+        ("HTTP/1.1 400 Bad Request\r\n", "invalid RESP"),
     ])
     func aServerOfNoUseIsNamedWithTheReason(greeting: String, reason: String) async throws {
         let server = try await ScriptedServer { _ in greeting }
@@ -86,7 +86,7 @@ import Testing
         await #expect {
             try await connection.call(RESPCommand("GET k"))
         } throws: {
-            if case .lost(let reason) = $0 as? RESPError { reason.contains("no answer within") } else { false }
+            if case .lost(let reason) = $0 as? RESPError { reason.contains("no response within") } else { false }
         }
         await connection.closed()
     }

@@ -72,10 +72,10 @@ import Testing
     }
 
     @Test(arguments: [
-        ("*2\r\n*2\r\n*2\r\n", "levels"), ("*9\r\n", "values"), ("%4000000000000000000\r\n", "values"),
-        ("*3\r\n:1\r\n:2\r\n*6\r\n", "values"), ("$21\r\n", "octets"),
-        ("*2\r\n$15\r\n123456789012345\r\n$15\r\n", "octets"),
-        ("+123456789012345678901234567890123", "octets in a line"),
+        ("*2\r\n*2\r\n*2\r\n", "nesting levels"), ("*9\r\n", "values"), ("%4000000000000000000\r\n", "values"),
+        ("*3\r\n:1\r\n:2\r\n*6\r\n", "values"), ("$21\r\n", "bytes"),
+        ("*2\r\n$15\r\n123456789012345\r\n$15\r\n", "bytes"),
+        ("+123456789012345678901234567890123", "bytes in a line"),
     ])
     func aReplyHasBounds(wire: String, name: String) {
         var limits = RESPLimits()

@@ -28,7 +28,7 @@ import Testing
         let other = try await RedisProcess()
         let fixture = try await RedisFixture(redis) { $0.server.pollInterval = .milliseconds(50) }
         try await redis.probe().call("REPLICAOF 127.0.0.1 \(other.port)")
-        try await fixture.until("the demotion") { fixture.store.status.problem?.contains("it is a replica") == true }
+        try await fixture.until("the demotion") { fixture.store.status.problem?.contains("is a replica") == true }
     }
 
     @Test func aPlannedFailoverIsFollowedByEventAndByPolling() async throws {

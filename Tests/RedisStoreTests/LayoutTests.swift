@@ -132,9 +132,9 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", "at byte 0"), ("[]", "an object"), ("null", "an object"), ("{}", "no ServiceName"),
-        (#"{"ServiceName":5}"#, "ServiceName is no text"),
-        (#"{"ServiceName":"s","Tags":[1]}"#, "Tags is no list of texts"),
+        ("", "at byte 0"), ("[]", "an object"), ("null", "an object"), ("{}", "ServiceName is missing"),
+        (#"{"ServiceName":5}"#, "ServiceName is not a string"),
+        (#"{"ServiceName":"s","Tags":[1]}"#, "Tags is not an array of strings"),
         (#"{"ServiceName":"s","Metadata":"%"}"#, "Metadata"), (#"{"ServiceName":"s","Extension":1}"#, "Extension"),
     ])
     func whatIsNoInstanceSaysWhy(text: String, reason: String) {

@@ -127,7 +127,7 @@ import Testing
 
         let unknown = try RedisFixture(.sentinels([sentinel.server], master: "none"))
         try await unknown.until("a reason") {
-            unknown.store.status.problem?.contains("knows no master called none") == true
+            unknown.store.status.problem?.contains("no master named none") == true
         }
     }
 }

@@ -36,10 +36,10 @@ enum AllRoutes {
             agent: ConsulAgent(node: "n", address: "10.2.2.2", version: "1"),
             manners: Amalgam8Manners(clock: clock), looksAtTokens: true)
         consul.addRoutes(to: &table)
-        TransferAPI(
-            registry: registry, writer: registry, wide: nil, consul: consul, leases: LeasePolicy(), clock: clock
-        )
-        .addRoutes(to: &table)
+        let transfer = TransferAPI(
+            registry: registry, writer: registry, wide: nil, consul: consul, leases: LeasePolicy(), clock: clock)
+        transfer.addRoutes(to: &table)
+        BackupAPI(transfer: transfer, isOpen: false).addRoutes(to: &table)
         SSDPDoor(list: try SSDPList(file: nil, registry: registry), registry: registry, writer: registry)
             .addRoutes(to: &table)
         DashboardDoor(registry: registry, api: InnerCalls(table), manners: DashboardManners(looksAtTokens: true))
@@ -53,7 +53,7 @@ enum AllRoutes {
     static let doors: Set<String> = [
         "Amalgam8Door.swift", "ClusterDoor.swift", "ConsulDoor.swift", "DashboardDoor.swift", "DefinitionsDoor.swift",
         "DescriptionDoor.swift", "EtcdOverHTTP.swift", "EurekaDoor.swift", "LookupDoor.swift", "OperationsDoor.swift",
-        "SSDPDoor.swift", "TransferAPI.swift",
+        "SSDPDoor.swift", "TransferAPI.swift", "BackupAPI.swift",
         // Passes those of its sources on.
         "CatalogsPart.swift",
     ]

@@ -144,18 +144,18 @@ struct DataTests {
             count += 1
             return try await Self.put(server, "/a", "\(count)").status == 503
         }
-        _ = try await server.process.error(containing: "writes are refused until the disk takes them")
+        _ = try await server.process.error(containing: "refusing writes until it recovers")
         let refused = try await Self.put(server, "/b", "1")
         #expect(refused.headers.first(name: "Retry-After") == "1" && Self.body(refused).contains("605"))
         let added = try await server.run("add", "other", "10.0.0.8:80")
-        #expect(added.status == 1 && added.errors.contains("cannot be kept"), "\(added.errors)")
+        #expect(added.status == 1 && added.errors.contains("data directory cannot be written"), "\(added.errors)")
         #expect(try await server.run("lookup", "web.skydns.local").output == "10.0.0.7\n")
         #expect(try await http.send(.PUT, "/api/v1/instances/i/heartbeat").status == 200)
-        #expect(Self.body(try await http.send(.GET, "/readyz")).contains("registrations cannot be kept"))
+        #expect(Self.body(try await http.send(.GET, "/readyz")).contains("the data directory cannot be written"))
         try FileManager.default.moveItem(atPath: data + "-moved", toPath: data)
         try await Self.wait { try await Self.put(server, "/b", "1").status == 201 }
-        _ = try await server.process.error(containing: "registrations are kept again")
-        #expect(!Self.body(try await http.send(.GET, "/readyz")).contains("cannot be kept"))
+        _ = try await server.process.error(containing: "data directory is writable again")
+        #expect(!Self.body(try await http.send(.GET, "/readyz")).contains("data directory cannot be written"))
         try await Self.stop(server, SIGKILL)
         let again = try await RunningServer(["--data-dir", data])
         #expect(try await again.get("/v2/keys/b") == 200)
@@ -168,9 +168,9 @@ struct DataTests {
         let folder = try TemporaryFolder()
         _ = try folder.write("registry.db", "this is no database, whatever its name")
         let server = try await RunningServer(["--data-dir", folder.path])
-        let line = try await server.process.error(containing: "the file is damaged")
+        let line = try await server.process.error(containing: "registry.db is damaged")
         #expect(line.contains("registry.db-damaged-"), "\(line)")
-        #expect(try await server.run("status").output.contains("the file is damaged"))
+        #expect(try await server.run("status").output.contains("registry.db is damaged"))
         try await Self.stop(server)
     }
 
@@ -180,7 +180,8 @@ struct DataTests {
         let server = try await RunningServer(["--data-dir", folder.path])
         let file = try folder.write("file", "")
         for (path, why) in [
-            (folder.path, "another process uses it"), (file, "is not a directory"), (file + "/below", "cannot be made"),
+            (folder.path, "is in use by another process"), (file, "is not a directory"),
+            (file + "/below", "cannot be created"),
         ] {
             let ended = try await RegdnsProcess.run([
                 "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off", "--data-dir",

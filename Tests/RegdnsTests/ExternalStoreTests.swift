@@ -43,7 +43,7 @@ struct ExternalStoreTests {
             (
                 ExternalStoreStatus(
                     phase: "waiting", endpoint: "s:1", hasContent: true, staleSeconds: 7.5, problem: "no"),
-                nil, "not followed for 7 s, answers are as of then: no"
+                nil, "out of sync for 7 s, serving cached data: no"
             ),
         ] as [(ExternalStoreStatus, String?, String?)])
     func states(status: ExternalStoreStatus, notReady: String?, degradation: String?) throws {

@@ -106,9 +106,9 @@ struct StoredSettingsTests {
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "off", "--forward", "off",
             "--store", "etcd", "--store-address", member.clientURL,
         ])
-        _ = try await process.error(containing: "the etcd cluster cannot be followed")
+        _ = try await process.error(containing: "cannot sync with the etcd cluster")
         try await member.start()
-        let line = try await process.error(containing: "could not be read at the start")
+        let line = try await process.error(containing: "were unavailable at startup")
         #expect(line.contains(Self.key), "\(line)")
         #expect(try await process.line(beginning: "regdns ready ").contains("domain=skydns.local"))
         process.signal(SIGTERM)

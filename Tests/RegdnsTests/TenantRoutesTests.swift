@@ -50,6 +50,11 @@ struct TenantRoutesTests {
             Question(path: "/api/v1/import", body: #"{"instance":\#(registration)}"#),
             Question(path: "/api/v1/import", body: #"{"key":"/skydns/local/skydns/web/x","value":"x"}"#),
         ],
+        "GET /api/v1/backup": [Question(path: "/api/v1/backup?ns=theirs")],
+        "POST /api/v1/restore": [
+            Question(path: "/api/v1/restore", body: pruneDefinition),
+            Question(path: "/api/v1/restore?ns=theirs", body: pruneDefinition),
+        ],
         "GET /api/v1/definitions": [Question(path: "/api/v1/definitions")],
         "GET /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web")],
         "PUT /api/v1/definitions/{service}": [Question(path: "/api/v1/definitions/web", body: "{}")],
@@ -62,6 +67,8 @@ struct TenantRoutesTests {
         "* /version": [Question(path: "/version")],
         "* /health": [Question(path: "/health")],
     ].merging(eurekaQuestions) { $1 }.merging(consulQuestions) { $1 }.merging(dashboardQuestions) { $1 }
+
+    private static let pruneDefinition = #"{"operations":[{"delete":{"kind":"definition","name":"d2Vi"}}]}"#
 
     /// Pages know who asks by a cookie, and what they change by a form.
     private static let dashboardQuestions: [String: [Question]] = {

@@ -64,12 +64,12 @@ struct TransferTests {
         _ = try await load(server)
         let (again, summary) = try await load(server)
         #expect(counts(summary) == [0, 0, 2, 4, 0], "\(again)")
-        #expect(again.errors.contains("2 of them have a lease"), "\(again.errors)")
+        #expect(again.errors.contains("imported entries with a lease: 2"), "\(again.errors)")
         let changed = Self.whole.replacing("10.0.0.1:80", with: "10.0.0.1:81").replacing("a=b", with: "a=c")
         let dry = try await load(server, changed, ["--dry-run", "--output", "table"]).ended
         #expect(
             dry.output == "replaced web/i1\nreplaced /config/ü ?\nrenewed /skydns/local/skydns/east/db\n"
-                + "would be: 2 replaced, 1 renewed, 3 unchanged\n", "\(dry.output)")
+                + "dry run: 2 replaced, 1 renewed, 3 unchanged\n", "\(dry.output)")
         #expect(try await server.run("export").output == Self.whole)
         #expect(try await counts(load(server, changed).summary) == [0, 2, 1, 3, 0])
         #expect(try await server.run("export").output == changed)

@@ -221,236 +221,236 @@ extension DescriptionText {
         /TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"410":{"$ref":"#/components/responses/Gone"},"413"\#
         :{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"\#
         #/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/component\#
-        s/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/uptime":{"get":{"operationI\#
-        d":"Uptime","tags":["operations"],"summary":"Get uptime, load averages and build information","security":[],"r\#
-        esponses":{"200":{"description":"The health report in Amalgam8's format","content":{"application/json":{"schem\#
-        a":{"$ref":"#/components/schemas/Uptime"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"\#
-        #/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/\#
-        responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/H\#
-        eadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/healthz":{"get":{"operationId":"Health",\#
-        "tags":["operations"],"summary":"Check liveness","description":"A 503 response lists the components that are s\#
-        talled; restart the server.","security":[],"responses":{"200":{"description":"The server is alive; the other f\#
-        ields describe its configuration","content":{"application/json":{"schema":{"type":"object","required":["status\#
-        ","node"],"properties":{"status":{"const":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"s\#
-        tring"}}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"}\#
-        ,"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref"\#
-        :"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/com\#
-        ponents/responses/Unavailable"}}},"head":{"operationId":"HealthHead","tags":["operations"],"summary":"Same as \#
-        GET, without a response body","description":"A 503 response lists the components that are stalled; restart the\#
-         server.","security":[],"responses":{"200":{"description":"The server is alive; the other fields describe its \#
-        configuration","content":{"application/json":{"schema":{"type":"object","required":["status","node"],"properti\#
-        es":{"status":{"const":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{\#
-        "$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/c\#
-        omponents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/resp\#
-        onses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/U\#
-        navailable"}}}},"/readyz":{"get":{"operationId":"Ready","tags":["operations"],"summary":"Check readiness","des\#
-        cription":"A 503 response lists the reasons why the server is not ready.","security":[],"responses":{"200":{"d\#
-        escription":"The server is ready","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Readin\#
-        ess"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"4\#
-        08":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#\#
-        /components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"description":"T\#
-        he server is not ready, or is stalled","content":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components\#
-        /schemas/Readiness"},{"$ref":"#/components/schemas/Error"}]}}}}}},"head":{"operationId":"ReadyHead","tags":["o\#
-        perations"],"summary":"Same as GET, without a response body","description":"A 503 response lists the reasons w\#
-        hy the server is not ready.","security":[],"responses":{"200":{"description":"The server is ready","content":{\#
-        "application/json":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/response\#
-        s/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"}\#
-        ,"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$r\#
-        ef":"#/components/responses/HeadTooLong"},"503":{"description":"The server is not ready, or is stalled","conte\#
-        nt":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/components/sc\#
-        hemas/Error"}]}}}}}}},"/metrics":{"get":{"operationId":"Metrics","tags":["operations"],"summary":"Get Promethe\#
-        us metrics","security":[{},{"operators":[]}],"responses":{"200":{"description":"Metrics in the Prometheus text\#
-         format","content":{"text/plain":{"schema":{"type":"string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnl\#
-        y"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"40\#
-        3":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$re\#
-        f":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/comp\#
-        onents/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/resp\#
-        onses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"head":{"operationId":"MetricsHead",\#
-        "tags":["operations"],"summary":"Same as GET, without a response body","security":[{},{"operators":[]}],"respo\#
-        nses":{"200":{"description":"Metrics in the Prometheus text format","content":{"text/plain":{"schema":{"type":\#
-        "string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed\#
-        "},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},\#
-        "408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":\#
-        "#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/comp\#
-        onents/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/res\#
-        ponses/Unavailable"}}}},"/openapi.json":{"get":{"operationId":"Description","tags":["operations"],"summary":"G\#
-        et this OpenAPI document","security":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETa\#
-        g of a cached copy","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI document","hea\#
-        ders":{"ETag":{"required":true,"description":"Changes whenever the document changes","schema":{"type":"string"\#
-        }}},"content":{"application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached copy is curr\#
-        ent"},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408"\#
-        :{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/co\#
-        mponents/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/component\#
-        s/responses/Unavailable"}}},"head":{"operationId":"DescriptionHead","tags":["operations"],"summary":"Same as G\#
-        ET, without a response body","security":[],"parameters":[{"name":"If-None-Match","in":"header","description":"\#
-        ETag of a cached copy","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI document","\#
-        headers":{"ETag":{"required":true,"description":"Changes whenever the document changes","schema":{"type":"stri\#
-        ng"}}},"content":{"application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached copy is c\#
-        urrent"},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"4\#
-        08":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#\#
-        /components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/compon\#
-        ents/responses/Unavailable"}}}},"/api/v1/status":{"get":{"operationId":"Status","tags":["operations"],"summary\#
-        ":"Get the status of this node","security":[{},{"operators":[]}],"responses":{"200":{"description":"Counts, co\#
-        nfiguration, problems and warnings","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Stat\#
-        us"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"4\#
-        01":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408"\#
-        :{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/co\#
-        mponents/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/component\#
-        s/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/response\#
-        s/Unavailable"}}}},"/api/v1/sources":{"get":{"operationId":"Sources","tags":["sources"],"summary":"List discov\#
-        ery sources","security":[{},{"operators":[]}],"responses":{"200":{"description":"The state of each source","co\#
-        ntent":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["sources"],"pro\#
-        perties":{"sources":{"type":"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/comp\#
-        onents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/res\#
-        ponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/respon\#
-        ses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentTyp\#
-        e"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{\#
-        "$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/s\#
-        ources/ssdp/urns":{"description":"Available only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":\#
-        ["sources"],"summary":"List the URNs of the SSDP devices to register","security":[{},{"operators":[]}],"respon\#
-        ses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/sch\#
-        emas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malform\#
-        ed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"\#
-        },"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$re\#
-        f":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/comp\#
-        onents/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/resp\#
-        onses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"put":{"operationId":"SetSSDPURNs","\#
-        tags":["sources"],"summary":"Replace the URN list","security":[{},{"operators":[]}],"requestBody":{"required":\#
-        true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"desc\#
-        ription":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"30\#
-        1":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref"\#
-        :"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#\#
-        /components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/r\#
-        esponses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/Cont\#
-        entType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"\#
-        431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"post\#
-        ":{"operationId":"AddSSDPURNs","tags":["sources"],"summary":"Add URNs to the list","security":[{},{"operators"\#
-        :[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/URN\#
-        s"}}}},"responses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/\#
-        components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/res\#
-        ponses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/\#
-        OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow\#
-        "},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$r\#
-        ef":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/\#
-        components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components\#
-        /responses/Unavailable"}}},"delete":{"operationId":"ForgetSSDPURNs","tags":["sources"],"summary":"Reset the UR\#
-        N list to the contents of the node's file","security":[{},{"operators":[]}],"responses":{"200":{"description":\#
-        "The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref\#
-        ":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/compo\#
-        nents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/componen\#
-        ts/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/\#
-        Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"}\#
-        ,"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$r\#
-        ef":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sour\#
-        ces/ssdp/urns/{urn}":{"description":"Available only with --catalog-ssdp.","delete":{"operationId":"RemoveSSDPU\#
-        RN","tags":["sources"],"summary":"Remove one URN","security":[{},{"operators":[]}],"parameters":[{"name":"urn"\#
-        ,"in":"path","required":true,"description":"The URN","schema":{"type":"string","minLength":1},"example":"urn:s\#
-        chemas-upnp-org:service:api:2.0"}],"responses":{"200":{"description":"The URNs by tag","content":{"application\#
-        /json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"40\#
-        0":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$r\#
-        ef":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/\#
-        components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components/re\#
-        sponses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Un\#
-        expected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"}\#
-        ,"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/members":{"get":{"operationId":"Clust\#
-        erMembers","tags":["cluster"],"summary":"List cluster members","security":[{},{"operators":[]}],"responses":{"\#
-        200":{"description":"All members that this node knows","content":{"application/json":{"schema":{"type":"object\#
-        ","additionalProperties":false,"required":["members"],"properties":{"members":{"type":"array","items":{"$ref":\#
-        "#/components/schemas/Member"}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/compon\#
+        s/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/backup":{"get":{"ope\#
+        rationId":"Backup","tags":["transfer"],"summary":"Stream a backup of the permanent entries","description":"The\#
+         response is the file that regdns backup writes. It covers all namespaces with the operator token or on a serv\#
+        er without authentication, and otherwise the client's own namespace. A complete response ends with a line that\#
+         has the entry count and the SHA-256 of all previous lines.","parameters":[{"name":"ns","in":"query","descript\#
+        ion":"Back up only this namespace","schema":{"type":"string"},"example":"default"}],"responses":{"200":{"descr\#
+        iption":"One JSON object per line","content":{"application/x-ndjson":{}}},"301":{"$ref":"#/components/response\#
+        s/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthor\#
+        ized"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":\#
+        {"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#\#
+        /components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components\#
+        /responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/restore":{"post":{"op\#
+        erationId":"Restore","tags":["transfer"],"summary":"Restore or prune a batch of permanent entries","descriptio\#
+        n":"Each operation is applied separately and has its own result. Leased and discovered instances and locked ke\#
+        ys are skipped. The body may be up to 16 MiB. A namespace other than the client's own requires the operator to\#
+        ken.","parameters":[{"name":"ns","in":"query","description":"Namespace to write to; the default is the client'\#
+        s own","schema":{"type":"string"},"example":"default"},{"name":"dry_run","in":"query","description":"Whether t\#
+        o only validate the operations","schema":{"type":"string","enum":["true","false"]}}],"requestBody":{"required"\#
+        :true,"content":{"application/json":{"schema":{"type":"object","description":"A batch of operations","required\#
+        ":["operations"],"properties":{"operations":{"type":"array","maxItems":256,"description":"Each is an object wi\#
+        th either put, an entry line of a backup as a string, or delete, an object with the entry's kind and its Base6\#
+        4-encoded name and instance ID (name, instance)","items":{"type":"object"}}},"example":{"operations":[{"put":"\#
+        {\"key\":\"/config/color\",\"value\":\"blue\"}"}]}}}}},"responses":{"200":{"description":"One result for each \#
+        operation, in order","content":{"application/json":{"schema":{"type":"object","required":["results"],"properti\#
+        es":{"results":{"type":"array","items":{"type":"object","required":["status"],"properties":{"status":{"type":"\#
+        string","enum":["ok","skipped","failed"]},"reason":{"type":"string","description":"Why the operation was skipp\#
+        ed or failed, or a warning"}}}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/compon\#
         ents/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/re\#
-        sponses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/\#
-        NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"\#
-        },"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$\#
-        ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/clu\#
-        ster/sync":{"get":{"operationId":"ClusterSync","tags":["cluster"],"summary":"Get this node's replication state\#
-        ","security":[{},{"operators":[]}],"responses":{"200":{"description":"Replication progress by origin and by pe\#
-        er","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Sync"}}}},"301":{"$ref":"#/component\#
-        s/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/response\#
-        s/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/T\#
-        ooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"41\#
-        5":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$r\#
-        ef":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/com\#
-        ponents/responses/Unavailable"}}}},"/api/v1/cluster/verify":{"post":{"operationId":"ClusterVerify","tags":["cl\#
-        uster"],"summary":"Compare this node's data with every other member's","security":[{},{"operators":[]}],"respo\#
-        nses":{"200":{"description":"The result for each member","content":{"application/json":{"schema":{"$ref":"#/co\#
-        mponents/schemas/Verification"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/componen\#
-        ts/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/resp\#
-        onses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/No\#
-        Cluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},\#
-        "417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$re\#
-        f":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/clust\#
-        er/events":{"get":{"operationId":"ClusterEvents","tags":["cluster"],"summary":"Watch membership events","secur\#
-        ity":[{},{"operators":[]}],"responses":{"200":{"$ref":"#/components/responses/Stream"},"301":{"$ref":"#/compon\#
-        ents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/respo\#
-        nses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/response\#
-        s/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},\#
-        "415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{\#
-        "$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/\#
-        components/responses/Unavailable"}}}},"/api/v1/cluster/join":{"post":{"operationId":"ClusterJoin","tags":["clu\#
-        ster"],"summary":"Join a cluster","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"\#
-        application/json":{"schema":{"type":"object","required":["addresses"],"properties":{"addresses":{"type":"array\#
-        ","minItems":1,"maxItems":64,"items":{"type":"string"},"description":"Gossip addresses of existing members, as\#
-         HOST:PORT"}}},"example":{"addresses":["10.0.0.2:7946"]}}}},"responses":{"200":{"description":"The number of a\#
-        ddresses tried, and those that responded","content":{"application/json":{"schema":{"type":"object","additional\#
-        Properties":false,"required":["dialled","joined"],"properties":{"dialled":{"type":"integer"},"joined":{"type":\#
-        "array","items":{"type":"string"}},"Error":{"type":"string"},"detail":{"type":"string"}}}}}},"301":{"$ref":"#/\#
-        components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components\#
-        /responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/re\#
-        sponses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooL\#
-        ong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"\#
-        429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"502":{"des\#
-        cription":"No address responded","content":{"application/json":{"schema":{"type":"object","additionalPropertie\#
-        s":false,"required":["dialled","joined"],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","\#
-        items":{"type":"string"}},"Error":{"type":"string"},"detail":{"type":"string"}}}}}},"503":{"$ref":"#/component\#
-        s/responses/Unavailable"}}}},"/api/v1/cluster/leave":{"post":{"operationId":"ClusterLeave","tags":["cluster"],\#
-        "summary":"Leave the cluster","description":"The node continues to serve as a standalone server.","security":[\#
-        {},{"operators":[]}],"responses":{"200":{"description":"Success","content":{"application/json":{"schema":{"typ\#
-        e":"object","additionalProperties":false}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"\#
-        #/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/compo\#
-        nents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/re\#
-        sponses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/Cont\#
-        entType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"\#
-        431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/ap\#
-        i/v1/cluster/force-leave/{node}":{"post":{"operationId":"ClusterForceLeave","tags":["cluster"],"summary":"Remo\#
-        ve a failed member","security":[{},{"operators":[]}],"parameters":[{"name":"node","in":"path","required":true,\#
-        "description":"Member name","schema":{"type":"string","minLength":1}}],"responses":{"200":{"description":"Succ\#
-        ess","content":{"application/json":{"schema":{"type":"object","additionalProperties":false}}}},"301":{"$ref":"\#
-        #/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/componen\#
-        ts/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/\#
-        responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoC\#
-        luster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"\#
-        417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref\#
-        ":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluste\#
-        r/keys":{"get":{"operationId":"ClusterKeys","tags":["cluster"],"summary":"List gossip key fingerprints","secur\#
-        ity":[{},{"operators":[]}],"responses":{"200":{"description":"The key fingerprints; the keys themselves are ne\#
-        ver returned","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Keys"}}}},"301":{"$ref":"#\#
-        /components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/component\#
-        s/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/r\#
-        esponses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/Too\#
-        Long"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},\#
-        "429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$r\#
-        ef":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/keys/install":{"post":{"operationId":"ClusterKey\#
-        sInstall","tags":["cluster"],"summary":"Install a gossip key on all members (rotation step 1)","security":[{},\#
-        {"operators":[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components\#
-        /schemas/GossipKey"}}}},"responses":{"200":{"description":"The key fingerprints; the keys themselves are never\#
-         returned","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Keys"}}}},"301":{"$ref":"#/co\#
-        mponents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/r\#
-        esponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/resp\#
-        onses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLon\#
-        g"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"42\#
-        9":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref"\#
-        :"#/components/responses/Unavailable"}}}},"/api/v1/cluster/keys/use":{"post":{"operationId":"ClusterKeysUse","\#
-        tags":["cluster"],"summary":"Make a key the primary key on all members (rotation step 2)","security":[{},{"ope\#
-        rators":[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/sche\#
-        mas/GossipKey"}}}},"responses":{"200":{"description":"The key fingerprints; the keys themselves are never retu\#
-        rned","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Keys"}}}},"301":{"$ref":"#/compone\#
-        nts/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/respon\#
-        ses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses\#
-        /TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"\#
+        sponses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLo\#
+        ng"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"4\#
+        29":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref\#
+        ":"#/components/responses/Unavailable"}}}},"/uptime":{"get":{"operationId":"Uptime","tags":["operations"],"sum\#
+        mary":"Get uptime, load averages and build information","security":[],"responses":{"200":{"description":"The h\#
+        ealth report in Amalgam8's format","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Uptim\#
+        e"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408\#
+        ":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/c\#
+        omponents/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/componen\#
+        ts/responses/Unavailable"}}}},"/healthz":{"get":{"operationId":"Health","tags":["operations"],"summary":"Check\#
+         liveness","description":"A 503 response lists the components that are stalled; restart the server.","security\#
+        ":[],"responses":{"200":{"description":"The server is alive; the other fields describe its configuration","con\#
+        tent":{"application/json":{"schema":{"type":"object","required":["status","node"],"properties":{"status":{"con\#
+        st":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{"$ref":"#/component\#
+        s/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses\#
+        /TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},\#
+        "431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"hea\#
+        d":{"operationId":"HealthHead","tags":["operations"],"summary":"Same as GET, without a response body","descrip\#
+        tion":"A 503 response lists the components that are stalled; restart the server.","security":[],"responses":{"\#
+        200":{"description":"The server is alive; the other fields describe its configuration","content":{"application\#
+        /json":{"schema":{"type":"object","required":["status","node"],"properties":{"status":{"const":"alive"},"node"\#
+        :{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{"$ref":"#/components/responses/Malform\#
+        ed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"\#
+        $ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/co\#
+        mponents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/readyz":{"get":{"ope\#
+        rationId":"Ready","tags":["operations"],"summary":"Check readiness","description":"A 503 response lists the re\#
+        asons why the server is not ready.","security":[],"responses":{"200":{"description":"The server is ready","con\#
+        tent":{"application/json":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/r\#
+        esponses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/To\#
+        oSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"43\#
+        1":{"$ref":"#/components/responses/HeadTooLong"},"503":{"description":"The server is not ready, or is stalled"\#
+        ,"content":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/compon\#
+        ents/schemas/Error"}]}}}}}},"head":{"operationId":"ReadyHead","tags":["operations"],"summary":"Same as GET, wi\#
+        thout a response body","description":"A 503 response lists the reasons why the server is not ready.","security\#
+        ":[],"responses":{"200":{"description":"The server is ready","content":{"application/json":{"schema":{"$ref":"\#
+        #/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/compone\#
+        nts/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses\#
+        /TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLon\#
+        g"},"503":{"description":"The server is not ready, or is stalled","content":{"application/json":{"schema":{"an\#
+        yOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/components/schemas/Error"}]}}}}}}},"/metrics":{"get\#
+        ":{"operationId":"Metrics","tags":["operations"],"summary":"Get Prometheus metrics","security":[{},{"operators\#
+        ":[]}],"responses":{"200":{"description":"Metrics in the Prometheus text format","content":{"text/plain":{"sch\#
+        ema":{"type":"string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/respon\#
+        ses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Ope\#
+        ratorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"\#
         415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"\#
         $ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/c\#
-        omponents/responses/Unavailable"}}}},"/api/v1/cluster/keys/remove":{"post":{"operationId":"ClusterKeysRemove",\#
-        "tags":["cluster"],"summary":"Remove a gossip key from all members (rotation step 3)","security":[{},{"operato\#
-        rs":[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/
+        omponents/responses/Unavailable"}}},"head":{"operationId":"MetricsHead","tags":["operations"],"summary":"Same \#
+        as GET, without a response body","security":[{},{"operators":[]}],"responses":{"200":{"description":"Metrics i\#
+        n the Prometheus text format","content":{"text/plain":{"schema":{"type":"string"}}}},"301":{"$ref":"#/componen\#
+        ts/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/respons\#
+        es/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/\#
+        TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},\#
+        "417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$re\#
+        f":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/openapi.json\#
+        ":{"get":{"operationId":"Description","tags":["operations"],"summary":"Get this OpenAPI document","security":[\#
+        ],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached copy","schema":{"type":"\#
+        string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"required":true,"descri\#
+        ption":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"application/json":{"sc\#
+        hema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$ref":"#/components/resp\#
+        onses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSl\#
+        ow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":\#
+        {"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"head":{"o\#
+        perationId":"DescriptionHead","tags":["operations"],"summary":"Same as GET, without a response body","security\#
+        ":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached copy","schema":{"type\#
+        ":"string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"required":true,"des\#
+        cription":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"application/json":{\#
+        "schema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$ref":"#/components/r\#
+        esponses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/To\#
+        oSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"43\#
+        1":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/\#
+        v1/status":{"get":{"operationId":"Status","tags":["operations"],"summary":"Get the status of this node","secur\#
+        ity":[{},{"operators":[]}],"responses":{"200":{"description":"Counts, configuration, problems and warnings","c\#
+        ontent":{"application/json":{"schema":{"$ref":"#/components/schemas/Status"}}}},"301":{"$ref":"#/components/re\#
+        sponses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Un\#
+        authorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSl\#
+        ow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417"\#
+        :{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#\#
+        /components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources":{\#
+        "get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","security":[{},{"operator\#
+        s":[]}],"responses":{"200":{"description":"The state of each source","content":{"application/json":{"schema":{\#
+        "type":"object","additionalProperties":false,"required":["sources"],"properties":{"sources":{"type":"array","i\#
+        tems":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$\#
+        ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#\#
+        /components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/compone\#
+        nts/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/respon\#
+        ses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadToo\#
+        Long"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns":{"description":"Avai\#
+        lable only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"summary":"List the URNs o\#
+        f the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"description":"The URNs b\#
+        y tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/compon\#
+        ents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/respo\#
+        nses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/response\#
+        s/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"\#
+        415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"\#
+        $ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/c\#
+        omponents/responses/Unavailable"}}},"put":{"operationId":"SetSSDPURNs","tags":["sources"],"summary":"Replace t\#
+        he URN list","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"application/json":{"s\#
+        chema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"description":"The URNs by tag","content":{\#
+        "application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTT\#
+        PSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"\#
+        },"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408"\#
+        :{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/c\#
+        omponents/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/\#
+        responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/H\#
+        eadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"post":{"operationId":"AddSSDPURNs","tags":\#
+        ["sources"],"summary":"Add URNs to the list","security":[{},{"operators":[]}],"requestBody":{"required":true,"\#
+        content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"descriptio\#
+        n":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$\#
+        ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/co\#
+        mponents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/compo\#
+        nents/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/respons\#
+        es/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentTyp\#
+        e"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{\#
+        "$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"delete":{"\#
+        operationId":"ForgetSSDPURNs","tags":["sources"],"summary":"Reset the URN list to the contents of the node's f\#
+        ile","security":[{},{"operators":[]}],"responses":{"200":{"description":"The URNs by tag","content":{"applicat\#
+        ion/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},\#
+        "400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{\#
+        "$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":\#
+        "#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components\#
+        /responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses\#
+        /Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLon\#
+        g"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns/{urn}":{"description":"A\#
+        vailable only with --catalog-ssdp.","delete":{"operationId":"RemoveSSDPURN","tags":["sources"],"summary":"Remo\#
+        ve one URN","security":[{},{"operators":[]}],"parameters":[{"name":"urn","in":"path","required":true,"descript\#
+        ion":"The URN","schema":{"type":"string","minLength":1},"example":"urn:schemas-upnp-org:service:api:2.0"}],"re\#
+        sponses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components\#
+        /schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Mal\#
+        formed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsO\#
+        nly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{\#
+        "$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/com\#
+        ponents/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components\#
+        /responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses\#
+        /Unavailable"}}}},"/api/v1/cluster/members":{"get":{"operationId":"ClusterMembers","tags":["cluster"],"summary\#
+        ":"List cluster members","security":[{},{"operators":[]}],"responses":{"200":{"description":"All members that \#
+        this node knows","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"requir\#
+        ed":["members"],"properties":{"members":{"type":"array","items":{"$ref":"#/components/schemas/Member"}}}}}}},"\#
+        301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$re\#
+        f":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":\#
+        "#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/component\#
+        s/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/response\#
+        s/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLo\#
+        ng"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/sync":{"get":{"operationId":"Clus\#
+        terSync","tags":["cluster"],"summary":"Get this node's replication state","security":[{},{"operators":[]}],"re\#
+        sponses":{"200":{"description":"Replication progress by origin and by peer","content":{"application/json":{"sc\#
+        hema":{"$ref":"#/components/schemas/Sync"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":\#
+        "#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/comp\#
+        onents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/r\#
+        esponses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/Con\#
+        tentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},\#
+        "431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/a\#
+        pi/v1/cluster/verify":{"post":{"operationId":"ClusterVerify","tags":["cluster"],"summary":"Compare this node's\#
+         data with every other member's","security":[{},{"operators":[]}],"responses":{"200":{"description":"The resul\#
+        t for each member","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Verification"}}}},"30\#
+        1":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref"\#
+        :"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#\#
+        /components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/\#
+        responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/\#
+        Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong\#
+        "},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/events":{"get":{"operationId":"Clus\#
+        terEvents","tags":["cluster"],"summary":"Watch membership events","security":[{},{"operators":[]}],"responses"\#
+        :{"200":{"$ref":"#/components/responses/Stream"},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$re\#
+        f":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/c\#
+        omponents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/component\#
+        s/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/\#
+        ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany\#
+        "},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},\#
+        "/api/v1/cluster/join":{"post":{"operationId":"ClusterJoin","tags":["cluster"],"summary":"Join a cluster","sec\#
+        urity":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"type":"o\#
+        bject","required":["addresses"],"properties":{"addresses":{"type":"array","minItems":1,"maxItems":64,"items":{\#
+        "type":"string"},"description":"Gossip addresses of existing members, as HOST:PORT"}}},"example":{"addresses":\#
+        ["10.0.0.2:7946"]}}}},"responses":{"200":{"description":"The number of addresses tried, and those that respond\#
+        ed","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["dialled\#
+        ","joined"],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","items":{"type":"string"}},"Er\#
+        ror":{"type":"string"},"detail":{"type":"string"}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400"\#
+        :{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref\#
+        ":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/com\#
+        ponents/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/resp\#
+        onses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/T\#
+        ooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"502":{"description":"No address responded","cont\#
+        ent":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["dialled","joined\#
+        "],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","items":{"type":"string"}},"Error":{"ty\#
+        pe":"string"},"detail":{"type":"string"}}}}}},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/\#
+        cluster/leave":{"post":{"operationId":"ClusterLeave","tags":["cluster"],"summary":"Leave the cluster","descrip\#
+        tion":"The node continues to serve as a standalone server.","security":[{},{"operators":[]}],"responses":{"200\#
+        ":{"description":"Success","content":{"application/json":{"schema":{"type":"object","additionalProperties":fal\#
+        se}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"40\#
+        1":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":\#
+        {"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/c\#
+        omponents/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/\#
+        responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/H\#
+        eadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/force-leave/{node}":{"pos\#
+        t":{"operationId":"ClusterForceLeave","tags":["cluster"],"summary":"Remove a failed member","security":[{},{"o\#
+        perators":[]}],"parameters":[{"name":"node","in":"path","required":true,"description":"Member name","schema":{\#
+        "type":"string","minLength":1}}],"responses":{"200":{"description":"Success","content":{"application/json":{"s\#
+        chema":{"type":"object","additionalProperties":false}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"40\#
+        0":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$r\#
+        ef":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/\#
+        components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/r\#
+        esponses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/U\#
+        nexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"\#
+        },"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/keys":{"get":{"operationId":"Cluster
         """#
 }

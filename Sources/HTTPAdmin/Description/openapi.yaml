@@ -395,6 +395,66 @@ paths:
         '403': {$ref: '#/components/responses/Full'}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
+  /api/v1/backup:
+    get:
+      operationId: Backup
+      tags: [transfer]
+      summary: Stream a backup of the permanent entries
+      description: >-
+        The response is the file that regdns backup writes. It covers all namespaces with the operator token or on a
+        server without authentication, and otherwise the client's own namespace. A complete response ends with a line
+        that has the entry count and the SHA-256 of all previous lines.
+      parameters:
+        - {name: ns, in: query, description: 'Back up only this namespace', schema: {type: string}, example: default}
+      responses:
+        <<: *tenant
+        '200': {description: 'One JSON object per line', content: {application/x-ndjson: {}}}
+  /api/v1/restore:
+    post:
+      operationId: Restore
+      tags: [transfer]
+      summary: Restore or prune a batch of permanent entries
+      description: >-
+        Each operation is applied separately and has its own result. Leased and discovered instances and locked keys
+        are skipped. The body may be up to 16 MiB. A namespace other than the client's own requires the operator token.
+      parameters:
+        - {name: ns, in: query, description: "Namespace to write to; the default is the client's own", schema: {type: string}, example: default}
+        - {name: dry_run, in: query, description: 'Whether to only validate the operations', schema: {type: string, enum: ['true', 'false']}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: A batch of operations
+              required: [operations]
+              properties:
+                operations:
+                  type: array
+                  maxItems: 256
+                  description: >-
+                    Each is an object with either put, an entry line of a backup as a string, or delete, an object with
+                    the entry's kind and its Base64-encoded name and instance ID (name, instance)
+                  items: {type: object}
+              example: {operations: [{put: '{"key":"/config/color","value":"blue"}'}]}
+      responses:
+        <<: *tenant
+        '200':
+          description: One result for each operation, in order
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [results]
+                properties:
+                  results:
+                    type: array
+                    items:
+                      type: object
+                      required: [status]
+                      properties:
+                        status: {type: string, enum: [ok, skipped, failed]}
+                        reason: {type: string, description: 'Why the operation was skipped or failed, or a warning'}
   /uptime:
     get:
       operationId: Uptime
