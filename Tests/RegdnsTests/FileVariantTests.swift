@@ -49,6 +49,7 @@ struct FileVariantTests {
             ("namespace-domain: a=a.test b=b.test", "separate values with commas"),
             ("dns: [::1]:53", "put IPv6 addresses in quotes"),
             ("dns:\n  - [::1]:53\n", "put IPv6 addresses in quotes"),
+            ("node: a\nttl:\u{a0}5\nlocal: b\n", "non-breaking space"),
             ("cors: *", "start with * or { in quotes"),
             ("lease:\n\tmin: 5s", "indent with spaces"),
         ])

@@ -40,7 +40,8 @@ struct SettingsFile: Sendable {
         } catch {
             let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             let line = String(decoding: lines.dropFirst(max(0, error.place.line - 1)).first ?? [], as: UTF8.self)
-            throw UserError(what: "\(path):\(error.place.line)", why: error.reason, remedy: Self.syntaxRemedy(line))
+            throw UserError(
+                what: "\(path):\(error.place.line)", why: error.reason, remedy: Self.syntaxRemedy(error, line))
         }
         var values: [String: Value] = [:]
         switch root?.content {
@@ -59,8 +60,12 @@ struct SettingsFile: Sendable {
     }
 
     /// Advice for a line that YAML rejects, since the parser's own message rarely names the mistake.
-    private static func syntaxRemedy(_ line: String) -> String {
+    private static func syntaxRemedy(_ error: YAMLError, _ line: String) -> String {
         if line.contains("]:") { return "put IPv6 addresses in quotes, as in \"[::1]:53\"" }
+        // The parser notices a key without its colon and space only on the next line.
+        if error.reason.contains("expected ':'") {
+            return "put a colon and a normal space (not a non-breaking space) after the key on this or the line before"
+        }
         if line.prefix(while: \.isWhitespace).contains("\t") { return "indent with spaces instead of tabs" }
         let words = line.split { $0.isWhitespace || $0 == "[" || $0 == "," }
         if words.contains(where: { $0 == "*" || $0.hasPrefix("*.") || $0.hasPrefix("{{") }) {
