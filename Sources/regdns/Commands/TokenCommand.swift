@@ -28,7 +28,8 @@ struct TokenCommand: ParsableCommand {
     var expires = "24h"
 
     @Option(
-        help: ArgumentHelp("Write the token to this file with mode 0600 instead of printing it.", valueName: "FILE"),
+        help: ArgumentHelp(
+            "Write to a new file, or replace a token file, with mode 0600.", valueName: "FILE"),
         completion: .file())
     var out: String?
 
@@ -66,7 +67,13 @@ struct TokenCommand: ParsableCommand {
             StandardStreams.complain(
                 "regdns: warning: a server with these settings does not verify tokens, because auth is not jwt")
         }
-        try SecretOutput.write(token, to: out)
+        try SecretOutput.write(token, to: out, replacing: out.map(Self.isReplaceable) ?? false)
+    }
+
+    /// Only an empty file or an earlier token is replaced, so that a mistyped `--out` cannot destroy a key.
+    private static func isReplaceable(_ path: String) -> Bool {
+        guard let content = try? TextFile.read(path, maxBytes: 2 * TokenKeys.octetsMax) else { return false }
+        return content.isEmpty || content.starts(with: "eyJ".utf8) && content.contains(UInt8(ascii: "."))
     }
 
     /// Resolves the settings with the same precedence as `serve`.
