@@ -133,7 +133,9 @@ struct CommandLineTests {
             let ended = try await RegdnsProcess.run(
                 [verb, "--store", "etcd", "--store-address", "https://127.0.0.1:1", "--store-ca", broken])
             #expect(ended.status == 2)
-            #expect(ended.errors.hasPrefix("regdns: --store-ca \(broken): holds no certificate"), "\(ended.errors)")
+            #expect(
+                ended.errors.hasPrefix("regdns: --store-ca \(broken): does not contain a valid certificate"),
+                "\(ended.errors)")
         }
     }
 }

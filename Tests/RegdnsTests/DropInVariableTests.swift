@@ -103,7 +103,7 @@ struct DropInVariableTests {
             (["A8_JWT_SECRET": "s", "A8_AUTH_MODE": "jwt,trusted"], nil),
             (["A8_JWT_SECRET": "s", "A8_AUTH_MODE": "trusted,jwt"], "A8_AUTH_MODE: trusted accepts every token"),
             (["A8_K8S_TOKEN": "s"], "A8_K8S_TOKEN has no effect: --catalog-kubernetes is not set"),
-            (["SKYDNS_SYSTEMD": "true"], "SKYDNS_SYSTEMD has no effect: sockets"),
+            (["SKYDNS_SYSTEMD": "true"], "SKYDNS_SYSTEMD has no effect: systemd passed no sockets"),
             (["SKYDNS_SYSTEMD": "false"], nil),
             (["PROMETHEUS_PORT": "9154"], "PROMETHEUS_PORT has no effect: metrics"),
             (["PROMETHEUS_PORT": "tcp://10.0.0.1:9090"], nil),

@@ -126,7 +126,7 @@ struct GossipSettingsTests {
             (["join": ["10.0.0.1"]], "--join: clustering is off without --gossip; add --gossip"),
             (["gossip": ["off"], "gossip-key": [key]], "--gossip-key: clustering is off without --gossip"),
             (["allow-skew": ["true"]], "--allow-skew: clustering is off without --gossip"),
-            (["gossip": ["10.0.0.1"]], "--gossip: '10.0.0.1' is not a listen address; write IP:PORT"),
+            (["gossip": ["10.0.0.1"]], "--gossip: '10.0.0.1' is not a listen address; use IP:PORT"),
             (
                 ["gossip": ["127.0.0.1:1"], "store": ["etcd"], "store-address": ["h"]],
                 "--gossip 127.0.0.1:1: the store is etcd, so the nodes already share their data; remove either"
@@ -134,7 +134,7 @@ struct GossipSettingsTests {
             (
                 ["gossip": ["192.0.2.1:1"]],
                 "--gossip 192.0.2.1:1: without a gossip key, anyone who can reach the public address "
-                    + "192.0.2.1:1; add --gossip-key or --passphrase-file"
+                    + "192.0.2.1:1 could join; add --gossip-key or --passphrase-file"
             ),
             (
                 ["gossip": ["127.0.0.1:1"], "advertise": ["192.0.2.1:1"]],
@@ -144,14 +144,17 @@ struct GossipSettingsTests {
                 ["gossip": ["127.0.0.1:1"], "advertise": ["0.0.0.0:1"]],
                 "--advertise 0.0.0.0:1: other nodes cannot connect to a wildcard address"
             ),
-            (["gossip": ["127.0.0.1:1"], "join": ["a b"]], "--join: 'a b' is not a member address; use HOST:PORT"),
+            (["gossip": ["127.0.0.1:1"], "join": ["a b"]], "--join: 'a b' is not a member address; separate"),
             (["gossip": ["127.0.0.1:1"], "join": ["h:0"]], "--join: 'h:0' is not a member address"),
             (["gossip": ["127.0.0.1:1"], "join-dns": ["h:99999"]], "--join-dns: 'h:99999' is not a member address"),
-            (["gossip": ["127.0.0.1:1"], "join-dir": ["/etc/hostname"]], "--join-dir /etc/hostname: is no folder"),
+            (
+                ["gossip": ["127.0.0.1:1"], "join-dir": ["/etc/hostname"]],
+                "--join-dir /etc/hostname: is not a directory"
+            ),
             (
                 ["gossip": ["127.0.0.1:1"], "gossip-key": ["\(key),c2hvcnQ="]],
                 "--gossip-key: gossip key 2 is 5 bytes long, expected 16, 24 or 32 bytes in base64; "
-                    + "'regdns keygen gossip'"
+                    + "create a key with 'regdns keygen gossip'"
             ),
             (["gossip": ["127.0.0.1:1"], "gossip-key": ["%%"]], "--gossip-key: gossip key 1 is not valid base64"),
             (
@@ -164,14 +167,17 @@ struct GossipSettingsTests {
             ),
             (
                 ["gossip": ["127.0.0.1:1"], "passphrase-file": ["/nonexistent"]],
-                "--passphrase-file /nonexistent: does not exist; name a file whose first line"
+                "--passphrase-file /nonexistent: does not exist; specify a file whose first line"
             ),
             (
                 ["gossip": ["127.0.0.1:1"], "passphrase-file": ["$P2P_PSK"]],
                 "--passphrase-file $P2P_PSK: the variable is not set"
             ),
-            (["gossip": ["127.0.0.1:1"], "gossip-profile": ["slow"]], "--gossip-profile: 'slow' is not one of"),
-            (["gossip": ["127.0.0.1:1"], "min-peers": ["-1"]], "--min-peers: '-1' is not a whole number"),
+            (
+                ["gossip": ["127.0.0.1:1"], "gossip-profile": ["slow"]],
+                "--gossip-profile: 'slow' is not a valid choice"
+            ),
+            (["gossip": ["127.0.0.1:1"], "min-peers": ["-1"]], "--min-peers: '-1' is not a valid number"),
             (["gossip": ["127.0.0.1:1"], "cluster-name": [""]], "--cluster-name: '' is not a valid cluster name"),
         ] as [([String: [String]], String)])
     func errors(flags: [String: [String]], expected: String) {

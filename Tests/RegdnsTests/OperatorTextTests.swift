@@ -51,11 +51,12 @@ struct OperatorTextTests {
     @Test(
         "Endpoints that the DNS never answers are told, with the reason",
         arguments: [
-            ("10.0.0.8:abc", #""abc" is no port"#), ("10.0.0.8:", #""" is no port"#), (":8000", "no host"),
-            ("10.0.0.8:65536", #""65536" is no port"#), ("10.0.0.8:-1", #""-1" is no port"#),
+            ("10.0.0.8:abc", #""abc" is not a valid port"#), ("10.0.0.8:", #""" is not a valid port"#),
+            (":8000", "no host"),
+            ("10.0.0.8:65536", #""65536" is not a valid port"#), ("10.0.0.8:-1", #""-1" is not a valid port"#),
             ("10.0.0.300:80", "neither an IPv4 address nor a host name"), ("10.0.0:80", "neither an IPv4 address"),
-            ("[fd00::1:80", #""[" without "]""#), ("[10.0.0.1]:80", "no IPv6 address"), ("http://", "no host"),
-            ("a b:80", "letters, digits"), ("http://10.0.0.8:x/y", #""x" is no port"#),
+            ("[fd00::1:80", #""[" without "]""#), ("[10.0.0.1]:80", "not a valid IPv6 address"), ("http://", "no host"),
+            ("a b:80", "letters, digits"), ("http://10.0.0.8:x/y", #""x" is not a valid port"#),
         ])
     func silentEndpoints(endpoint: String, reason: String) throws {
         let lines = notes(endpoint: endpoint)

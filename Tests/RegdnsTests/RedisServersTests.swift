@@ -42,9 +42,9 @@ struct RedisServersTests {
     @Test(
         "What cannot be meant is refused with a remedy",
         arguments: [
-            ("http://h:2379", [:], "no address of Redis"), ("redis://h:99999", [:], "no address of Redis"),
-            ("redis://h/x", [:], "no address of Redis"), ("redis://u@h", [:], "no address of Redis"),
-            ("redis://a,rediss://b", [:], "different schemes"),
+            ("http://h:2379", [:], "invalid Redis URL"), ("redis://h:99999", [:], "invalid Redis URL"),
+            ("redis://h/x", [:], "invalid Redis URL"), ("redis://u@h", [:], "invalid Redis URL"),
+            ("redis://a,rediss://b", [:], "must use the same scheme"),
             ("redis+sentinel://a", [:], "missing the master name"), ("", [:], "the address of Redis is missing"),
             ("redis://h", ["store-user": ["u"]], "the user has no password"),
             ("redis://h", ["store-ca": ["/ca.pem"]], "so TLS is off"),

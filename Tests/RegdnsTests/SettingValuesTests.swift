@@ -299,8 +299,8 @@ struct SettingValuesTests {
             ),
             (
                 ["store": ["etcd"], "store-address": ["https://h"], "store-ca": ["/etc/hostname"]],
-                "regdns: --store-ca /etc/hostname: holds no certificate, or a broken one; "
-                    + "expected: -----BEGIN CERTIFICATE----- (PEM)"
+                "regdns: --store-ca /etc/hostname: does not contain a valid certificate; "
+                    + "expected -----BEGIN CERTIFICATE----- (PEM)"
             ),
             (
                 ["store": ["etcd"], "store-address": ["http://h,http://i"], "store-ca": ["/etc/hostname"]],
@@ -398,9 +398,14 @@ struct SettingValuesTests {
         #expect(!cluster.endpoints.contains(where: \.isSecure) && cluster.tls == nil)
         let memory = try ServeSettings(resolve(environment: machines), hostName: "host")
         #expect(memory.store.account.name == "memory")
-        #expect(memory.warnings == ["ETCD_MACHINES has no effect: the store is memory; --store etcd or redis uses it"])
+        #expect(
+            memory.warnings == [
+                "ETCD_MACHINES has no effect: the store is memory; it applies only to --store etcd or redis"
+            ])
         let idle = try ServeSettings(resolve(flags: ["store-ca": ["/nonexistent"]]), hostName: "host")
-        #expect(idle.warnings == ["--store-ca has no effect: the store is memory; --store etcd or redis uses it"])
+        #expect(
+            idle.warnings == ["--store-ca has no effect: the store is memory; it applies only to --store etcd or redis"]
+        )
     }
 
     @Test("TLS is chosen for each of the store's addresses; those without a scheme have it when certificates are named")
@@ -429,8 +434,8 @@ struct SettingValuesTests {
         ]
         #expect(
             failure(flags: flags)
-                == "regdns: --store-key \(stranger.key): is not the key of the certificate; "
-                + "expected the key that belongs to it")
+                == "regdns: --store-key \(stranger.key): does not match the certificate; "
+                + "expected the certificate's private key")
     }
 
     @Test("Unknown variables are told with the nearest known one")
