@@ -62,7 +62,7 @@ struct ServiceManagerTests {
     func faults() async throws {
         let (manager, folder) = (try StandInManager(), try TemporaryFolder())
         let server = try manager.start(Self.listeners + Self.ports + ["--zones", folder.path])
-        #expect(try await manager.hears("STATUS=Degraded: zones: ").contains("there is no zone file"))
+        #expect(try await manager.hears("STATUS=Degraded: zones: ").contains("contains no zone files"))
         _ = try folder.write("one.test.zone", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         _ = try await eventually("it is ready without a fault again") { () -> Bool? in
             manager.heard.text.split(separator: "\n").last?.hasPrefix("STATUS=Ready: ") == true ? true : nil

@@ -69,7 +69,7 @@ QUESTIONS = [
     ("web-2.web." + D, "A", ["by its own name", "7 s is set on the instance"]),
     ("v1." + D, "A", ["by its tag v1"]),
     ("web.v1." + D, "A", ["with the tag v1"]),
-    ("web-4.web." + D, "A", ["only UP is answered", "does not exist"]),
+    ("web-4.web." + D, "A", ["only UP instances resolve", "does not exist"]),
     ("down." + D, "A", ["status is STARTING"]),
     ("my-one.my_app-x." + D, "A", ["is the DNS-safe name for"]),
     ("my_app-x." + D, "SRV", ["is the DNS-safe name for My_App.x"]),
@@ -183,7 +183,7 @@ def compare(name, kind, words):
 
 def refusals():
     for query, word in [("", "name"), ("name=", "name"), ("name=a..b", "name"), ("name=a&type=NONE", "type"),
-                        ("name=a&name=b", "twice"), ("name=a&what=b", "what"), ("name=%zz", "percent")]:
+                        ("name=a&name=b", "more than once"), ("name=a&what=b", "what"), ("name=%zz", "percent")]:
         try:
             call("GET", "/api/v1/lookup?" + query)
             raise AssertionError("%r is not refused" % query)
