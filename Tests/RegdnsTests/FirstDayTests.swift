@@ -16,7 +16,7 @@ struct FirstDayTests {
         #expect(ending.output == "one\n")
         let lines = ending.errors.split(separator: "\n")
         #expect(lines.count == 2)
-        #expect(lines.first?.contains(#""abc" is no port"#) == true, "\(ending.errors)")
+        #expect(lines.first?.contains(#""abc" is not a valid port"#) == true, "\(ending.errors)")
         #expect(lines.last?.contains("--lease never to make it permanent") == true, "\(ending.errors)")
         let staying = try await server.run("add", "web", "10.0.0.9:80", "--id", "two", "--lease", "never")
         #expect(staying.output == "two\n")
@@ -25,7 +25,7 @@ struct FirstDayTests {
         let line = try await server.process.error(containing: "instance expired")
         #expect(line.contains(" info ") && line.contains("service=web") && line.contains("id=one"), "\(line)")
         let left = try await server.run("get", "web", "--output", "table").output
-        #expect(left.contains("two") && left.contains("none") && !left.contains("one"), "\(left)")
+        #expect(left.contains("two") && left.contains("none") && !left.contains(" one "), "\(left)")
     }
 
     @Test("A server that is not ready ends status with 1 and its reasons")

@@ -154,11 +154,11 @@ struct ListenerTLSTests {
         let server = try await secured.authority.issue("other", names: "DNS:other")
         for (flags, status, words) in [
             (trust, 3, "; pass a client certificate with --cert and --key"),
-            (trust + ["--cert", client.certificate], 2, "--cert (without --key) \(client.certificate): holds no"),
+            (trust + ["--cert", client.certificate], 2, "--cert (without --key) \(client.certificate): does not"),
             (trust + ["--key", client.key], 2, "--key \(client.key): the private key has no certificate"),
-            (trust + ["--cert", client.certificate, "--key", server.key], 2, "--key \(server.key): is not the key of"),
+            (trust + ["--cert", client.certificate, "--key", server.key], 2, "--key \(server.key): does not match"),
             (["--cacert", "/none.pem"], 2, "--cacert /none.pem: does not exist; specify a readable PEM file"),
-            (["--cacert", client.key], 2, "--cacert \(client.key): holds no certificate, or a broken one; expected:"),
+            (["--cacert", client.key], 2, "--cacert \(client.key): does not contain a valid certificate; expected"),
         ] {
             let ended = try await RegdnsProcess.run(["list", "--server", url] + flags)
             #expect(ended.status == status)
@@ -195,10 +195,10 @@ struct ListenerTLSTests {
         _ = try secured.folder.write("server.pem", try Secured.text(second.certificate))
         secured.server.process.signal(SIGHUP)
         let line = try await secured.server.process.error(containing: "keeping the current certificates")
-        #expect(line.contains("--tls-key \(secured.key): is not the key of the certificate"), "\(line)")
+        #expect(line.contains("--tls-key \(secured.key): does not match the certificate"), "\(line)")
         #expect(try await secured.subject().contains("first"))
         let status = try await secured.curl("\(secured.server.http)/api/v1/status")
-        #expect(status.output.contains("is not the key of the certificate"))
+        #expect(status.output.contains("does not match the certificate"))
 
         // Nobody tells the server of this.
         _ = try secured.folder.write("server.key", try Secured.text(second.key))
@@ -260,7 +260,7 @@ struct ListenerTLSTests {
             (["--tls-cert"], "the certificate has no private key; add --tls-key"),
             (["--tls-key"], "the private key has no certificate; add --tls-cert"),
             (["--tls-client-ca"], "TLS requires a server certificate; add --tls-cert and --tls-key"),
-            (["--tls-cert", "--tls-key"], "holds no certificate, or a broken one"),
+            (["--tls-cert", "--tls-key"], "does not contain a valid certificate"),
         ])
     func settings(flags: [String], expected: String) async throws {
         let folder = try TemporaryFolder()

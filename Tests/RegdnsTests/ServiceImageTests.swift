@@ -71,7 +71,7 @@ struct ServiceImageTests {
             ("{\"DockerConf\": {\"Run\": \"make\"}}", "conf.json:1: expected an array"),
             ("{\"DockerConf\": {\"ProxyClientMode\": 1}}", "conf.json:1: expected true or false"),
             ("", "conf.json:1: expected an object at ''"),
-            ("{}\n{}", "conf.json:2: expected the end of the text"),
+            ("{}\n{}", "conf.json:2: expected the end of the input"),
         ])
     func faults(_ text: String, _ words: String) throws {
         let error = #expect(throws: UserError.self) { try config(text) }

@@ -20,15 +20,7 @@ enum CommandHelp {
     /// line is assumed to start at that column.
     static func wrap(_ text: String, indent: Int = 0) -> String {
         let columns = ProcessFacts.environment["COLUMNS"].flatMap { Int($0) } ?? Screen.standardOutput.columns ?? 80
-        let width = max(columns, indent + 20) - indent
-        var lines: [String] = []
-        for word in text.split(whereSeparator: \.isWhitespace) {
-            if let last = lines.last, last.count + 1 + word.count < width {
-                lines[lines.count - 1] = last + " " + word
-            } else {
-                lines.append(String(word))
-            }
-        }
-        return lines.joined(separator: "\n" + String(repeating: " ", count: indent))
+        return TextWidth.wrapped(text, to: max(columns, indent + 20) - indent - 1)
+            .joined(separator: "\n" + String(repeating: " ", count: indent))
     }
 }

@@ -37,7 +37,9 @@ enum StatusReport {
 
     /// The page for a terminal: readiness, persistence and problems first, then the details.
     static func page(_ status: JSONValue, on screen: Screen) -> [String] {
-        var lines = [headline(status, on: screen), persistence(status, on: screen)] + troubles(status, on: screen)
+        let (summary, tone) = persistence(status)
+        let summaryLines = TextWidth.wrapped(summary, to: screen.columns ?? .max).map { screen.show($0, tone) }
+        var lines = [headline(status, on: screen)] + summaryLines + troubles(status, on: screen)
         for (title, name) in [("Configuration", "facts"), ("Registry", "counts"), ("Traffic", "figures")] {
             guard case .object(let all)? = status.member(name) else { continue }
             let rows = all.filter { $0.1 != .null }.map { (label: label($0.0), value: displayText($0.1, of: $0.0)) }
@@ -52,20 +54,20 @@ enum StatusReport {
     }
 
     /// Whether the registry survives a restart of this node.
-    static func persistence(_ status: JSONValue, on screen: Screen) -> String {
+    private static func persistence(_ status: JSONValue) -> (text: String, tone: Screen.Tone?) {
         func fact(_ name: String) -> String? { status.member("facts")?.member(name)?.stringValue }
         if let store = fact("store"), store != "memory" {
-            return PlainText.oneLine("Data is persisted by the external store (\(store))")
+            return (PlainText.oneLine("Data is persisted by the external store (\(store))"), nil)
         }
         guard let directory = fact("data_dir").map(PlainText.oneLine) else {
             let isClustered = fact("gossip").map { $0 != "off" } ?? false
             let loss = isClustered ? "all cluster members stop" : "this node stops"
-            return screen.show("Data is not persisted and is lost when \(loss) (see --data-dir)", .suspect)
+            return ("Data is not persisted and is lost when \(loss) (see --data-dir)", .suspect)
         }
         guard (fact("data") ?? "ok") == "ok" else {
-            return screen.show("Changes are not persisted, because \(directory) cannot be written", .down)
+            return ("Changes are not persisted, because \(directory) cannot be written", .down)
         }
-        return "Data is persisted in \(directory)"
+        return ("Data is persisted in \(directory)", nil)
     }
 
     /// Labels for the fields whose names do not read well as words.

@@ -1,5 +1,18 @@
 /// How many columns text takes on a terminal, and how it is made to fit.
 enum TextWidth {
+    /// Splits text at white space into lines of at most `columns`. A longer word gets a line of its own.
+    static func wrapped(_ text: String, to columns: Int) -> [String] {
+        var lines: [String] = []
+        for word in text.split(whereSeparator: \.isWhitespace).map({ String($0) }) {
+            if let last = lines.last, of(last) + 1 + of(word) <= columns {
+                lines[lines.count - 1] = last + " " + word
+            } else {
+                lines.append(word)
+            }
+        }
+        return lines
+    }
+
     /// Where a text that is too long loses what is too much.
     enum Cut: Hashable, Sendable {
         /// Its beginning says most.
