@@ -61,6 +61,7 @@ extension EmbeddedFiles {
         #state.lost { color: var(--bad); font-weight: 600; }
         #state.lost::before { background: var(--bad); }
         #theme { min-width: 5.8em; }
+        .problems strong::after { content: ":"; }
         .problems { padding: 8px 20px; border-bottom: 1px solid var(--line); border-left: 4px solid var(--fair);
           background: var(--panel); overflow-wrap: anywhere; }
         footer { padding-top: 28px; padding-bottom: 20px; color: var(--soft); font-size: 12px; }
@@ -120,21 +121,22 @@ extension EmbeddedFiles {
         .state { width: 164px; }
         .event, .size { width: 130px; }
         .health { width: 200px; }
-        .id { width: 160px; }
+        .id { width: 174px; }
         .lease { width: 142px; }
         .tags { width: 11%; }
         .names, .problem { width: 17%; }
         p.names { width: auto; }
         .words { width: 24%; }
+        table:has(.space) .words { width: 15%; }
         .source { width: 100px; }
         .space { width: 120px; }
         .time { width: 100px; }
         .trip { width: 100px; }
         .metadata { width: 11%; }
         .data { width: 42%; }
-        .down { display: inline-block; padding: 0 8px; border-radius: 4px; white-space: nowrap; font-weight: 600;
+        .down { display: inline-block; padding: 1px 6px; border-radius: 4px; font-size: 12px; font-weight: 600;
           color: #fff; background: #b3261e; }
-        .down::before { content: "✕" / ""; margin-right: 6px; }
+        .down::before { content: "✕" / ""; margin-right: 4px; }
         tbody tr.outage { background: light-dark(#fdf0ef, #33201f); box-shadow: inset 4px 0 var(--bad); }
         .outage td:first-child { font-weight: 700; }
         .new { animation: new 2s ease-out; }
@@ -189,7 +191,7 @@ extension EmbeddedFiles {
         .feed .what span { display: inline-block; }
         .start { background: var(--panel); border: 1px solid var(--line); padding: 20px; }
         .start h2 { margin-top: 0; font-size: 16px; }
-        .start pre { background: var(--ground); }
+        .start pre { max-width: none; background: var(--ground); }
 
         /* One thing */
         .facts { background: var(--panel); border: 1px solid var(--line); max-width: 900px; margin-top: 12px; }
@@ -221,15 +223,20 @@ extension EmbeddedFiles {
         .alone p { margin-top: 8px; }
 
         /* Metadata gives way to the endpoint. It is also on the instance's page. */
-        @media (861px <= width <= 1260px) {
+        @media (960px < width < 1400px) {
           .metadata { display: none; }
+        }
+        @media (960px < width <= 1200px) {
+          .id { width: 120px; }
+          .lease { width: 108px; }
+          .lease progress { width: 30px; }
         }
         @media (max-width: 1200px) {
           .split { grid-template-columns: minmax(0, 1fr); }
         }
 
         /* Rows become cards */
-        @media (max-width: 860px) {
+        @media (max-width: 960px) {
           main, footer { padding-left: 12px; padding-right: 12px; }
           .top { flex-wrap: wrap; padding: 8px 12px 0; }
           .top nav { order: 1; flex: 1 0 100%; overflow-x: auto; min-height: 38px; }
@@ -258,7 +265,7 @@ extension EmbeddedFiles {
           td:not(:first-child)::before { content: attr(data-label); display: block; font-size: 12px;
           color: var(--soft); }
           td.endpoint, td.names, td.problem, td.metadata, td.data { grid-column: 1 / -1; }
-          td.health { overflow: visible; }
+          td .down { font-size: 11px; }
           .facts div { grid-template-columns: 104px minmax(0, 1fr); padding: 6px 10px; }
           .filter label { flex: 1 1 30%; }
           .filter .search { flex-basis: 100%; }

@@ -108,11 +108,11 @@ struct ServicesPage {
             let isEmpty = list.services == 0
             html.tile(
                 "Services", grouped(list.services),
-                note: isEmpty ? "none registered" : list.down == 0 ? "all available" : "\(grouped(list.down)) down",
+                note: isEmpty ? "none yet" : list.down == 0 ? "all available" : "\(grouped(list.down)) down",
                 isBad: list.down > 0, to: list.down == 0 ? nil : unhealthyLink)
             html.tile(
                 "Instances", grouped(list.instances),
-                note: isEmpty ? "none registered" : unhealthy == 0 ? "all healthy" : "\(grouped(unhealthy)) unhealthy",
+                note: isEmpty ? "none yet" : unhealthy == 0 ? "all healthy" : "\(grouped(unhealthy)) unhealthy",
                 isBad: unhealthy > 0, to: unhealthy == 0 ? nil : unhealthyLink)
             if visit.seesServer {
                 TrafficCharts(samples: traffic).write(into: &html)

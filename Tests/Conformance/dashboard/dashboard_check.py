@@ -176,6 +176,35 @@ def many_instances_come_in_parts(world):
 
 
 @case
+def endpoints_are_never_truncated(world):
+    for endpoint in ("192.168.100.200:65535", "[2001:db8:1234:5678:9abc:def0:1234:5678]:8443"):
+        world.server.register("wide", endpoint, tags=["blue"], metadata={"team": "payments"}, ttl=60)
+    readable = """[...document.querySelectorAll('td.endpoint, .feed .what')].every((cell) =>
+        cell.clientWidth >= 150 && [cell, ...cell.children].every((node) => node.scrollWidth <= cell.clientWidth))"""
+    for place in ("/ui/service?name=wide", "/ui/changes", "/ui/"):
+        page = world.page(place)
+        for width in (390, 961, 1024, 1280):
+            page.resize(width, 900)
+            assert page.run(readable), "%s cuts an endpoint at %d px" % (place, width)
+            assert page.run("document.documentElement.scrollWidth <= innerWidth"), (place, width)
+
+
+@case
+def typing_a_tag_keeps_the_sort_order(world):
+    for name in ("sorted-a", "sorted-B"):
+        world.server.register(name, tags=["sortable"])
+    page = world.page("/ui/?sort=name&order=desc")
+    page.run("document.querySelector('input[name=tag]').focus()")
+    page.write("sortable")
+    names = "[...document.querySelectorAll('td.name')].map((cell) => cell.textContent).join()"
+    assert page.wait(names + " === 'sorted-B,sorted-a'")
+    loads = page.loads
+    page.run("document.querySelector('th.name a').click()")
+    page.await_load(loads)
+    assert page.run(names) == "sorted-a,sorted-B"
+
+
+@case
 def a_stream_of_changes_is_followed(world):
     page = world.page("/ui/service?name=stream")
     start, number = time.monotonic(), 0
@@ -273,6 +302,8 @@ def everybody_can_use_it(world):
     world.server.register("used", "10.0.0.9:80", status="OUT_OF_SERVICE")
     places = ["/ui/", "/ui/service?name=used", "/ui/instance?id=" + key, "/ui/change?id=%s&to=gone" % key,
               "/ui/changes", "/ui/cluster", "/ui/sources", "/ui/resolve?name=used.skydns.local", "/ui/register"]
+    world.server.ask("PUT", "/v1/kv/used", b"\0binary")
+    places += ["/ui/keys?prefix=/consul/kv/", "/ui/key?key=/consul/kv/used"]
     # Each page once, in one of the schemes and widths; the first three in both.
     for number, place in enumerate(places + places[:3]):
         scheme, width = ("light", 1440) if number % 2 == 0 else ("dark", 390)
