@@ -80,7 +80,10 @@ struct BackupAPI: Sendable {
         _ selected: String?, for invocation: Invocation, failing message: String
     ) throws(APIError) -> Namespace? {
         let isOperator = isOpen || invocation.sight == .all
-        guard let selected else { return isOperator ? nil : invocation.namespace }
+        // The router has already checked that the header names the client's own namespace.
+        guard let selected = selected ?? invocation.call.headers[NamespaceHeader.name] else {
+            return isOperator ? nil : invocation.namespace
+        }
         let namespace = Namespace(selected)
         do throws(RegistryError) {
             try namespace.checkName()
