@@ -44,7 +44,7 @@ struct ConsulLimitTests {
         for list in Self.lists {
             #expect(await bench.ask(.get, "/v1/\(list)").status == .ok, "\(list)")
             let answer = await ResponseLimit.$bytes.withValue(5) { await bench.ask(.get, "/v1/\(list)") }
-            #expect(answer.status == .badRequest && answer.text.contains("ask for less"), "\(list)")
+            #expect(answer.status == .badRequest && answer.text.contains("request less"), "\(list)")
         }
     }
 

@@ -114,7 +114,7 @@ struct TenantTests {
         #expect(counters.rememberedCreations == 0, "the note of a door that is closed")
         let watch = await tenants.answer(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
         let refused = try await send("GET", "/v2/keys/", of: third)
-        #expect(refused.status == 503 && refused.text.contains("tenants: at most 2 at once"))
+        #expect(refused.status == 503 && refused.text.contains("namespaces: at most 2 can be active concurrently"))
         #expect(tenants.counts == counts(open: 2, dropped: 2, refused: 1))
         guard case .stream = watch.body else { throw Missing() }
         #expect(try await send("GET", "/v2/keys/", of: Namespace("a\nb")).status == 400)

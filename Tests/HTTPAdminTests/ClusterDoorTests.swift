@@ -183,9 +183,9 @@ struct ClusterDoorTests {
     @Test func aJoinThatNobodyAnswersIsNoSuccess() async throws {
         let answer = try await ask(RecordingCluster(), .post, "join", #"{"addresses":["silent:1"]}"#)
         #expect(answer.status == .badGateway)
-        #expect(answer.text.contains(#""Error":"Nobody answered at these addresses","dialled":1,"joined":[]"#))
+        #expect(answer.text.contains(#""Error":"No node responded at these addresses","dialled":1,"joined":[]"#))
         let out = try await ask(RecordingCluster(), .post, "join", #"{"addresses":["silent:2"]}"#)
-        #expect(out.text.contains("these addresses; this node stays out of its cluster"))
+        #expect(out.text.contains("these addresses; this node has not rejoined the cluster"))
     }
 
     @Test func preservationIsSwitched() async throws {
@@ -202,9 +202,9 @@ struct ClusterDoorTests {
             (.post, "join", #"{"addresses":[1]}"#, "addresses: expected strings only, got 1"),
             (
                 .post, "join", #"{"addresses":[\#(Array(repeating: #""a""#, count: 65).joined(separator: ","))]}"#,
-                "addresses: 65 of them"
+                "addresses: expected 1 to 64 HOST:PORT values, got 65"
             ),
-            (.post, "join", #"{"x":"\#(String(repeating: "x", count: 20_000))"}"#, "body: 20008 octets"),
+            (.post, "join", #"{"x":"\#(String(repeating: "x", count: 20_000))"}"#, "body: 20008 bytes"),
             (.put, "preserve", "{}", "on: missing; expected true or false"),
             (.put, "preserve", #"{"on":"yes"}"#, #"on: expected true or false, got "yes""#),
             (.post, "keys/install", #"{"key":"c2VjcmV0"}"#, "key: expected 16, 24 or 32 bytes in base64"),
@@ -246,7 +246,7 @@ struct ClusterDoorTests {
     func off(method: RequestMethod, path: String, body: String?) async throws {
         let answer = try await ask(NoCluster(), method, path, body)
         #expect(answer.status == .conflict)
-        #expect(answer.error == "This node has no cluster: start it with --gossip IP:PORT")
+        #expect(answer.error == "This node is not in a cluster: start it with --gossip IP:PORT")
     }
 
     @Test func foreignTokensAndMethodsAreRefused() async throws {

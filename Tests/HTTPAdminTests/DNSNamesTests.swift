@@ -24,7 +24,10 @@ struct DNSNamesTests {
         "a registration is told when it is not answered, or at other names than its service has",
         arguments: [
             ("web.api", "10.0.0.8:8000", #""dns":true,"dns_names":["web-api.example","one.web-api.example"]}"#),
-            ("web", "10.0.0.8:abc", #""dns":false,"dns_reason":"endpoint value: \"abc\" is no port from 0 to 65535","#),
+            (
+                "web", "10.0.0.8:abc",
+                #""dns":false,"dns_reason":"endpoint value: \"abc\" is not a valid port (0 to 65535)","#
+            ),
             ("web", "10.0.0.300:80", #""dns":false,"dns_reason":"endpoint value: \"10.0.0.300\" is neither"#),
             ("web", ":8000", #""dns":false,"dns_reason":"endpoint value: "#),
         ])

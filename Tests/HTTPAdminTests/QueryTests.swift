@@ -62,9 +62,12 @@ struct QueryTests {
     }
 
     @Test(arguments: [
-        ("not an address", "UP", "endpoint value: a host name has letters, digits, \\\"-\\\" and \\\"_\\\" only"),
-        ("h:99999", "UP", "endpoint value: \\\"99999\\\" is no port from 0 to 65535"),
-        ("h:80", "STARTING", "status is STARTING, only UP is answered"),
+        (
+            "not an address", "UP",
+            "endpoint value: a host name can contain only letters, digits, \\\"-\\\" and \\\"_\\\""
+        ),
+        ("h:99999", "UP", "endpoint value: \\\"99999\\\" is not a valid port (0 to 65535)"),
+        ("h:80", "STARTING", "status is STARTING, and only UP instances resolve"),
     ])
     func silenceIsExplained(value: String, status: String, reason: String) async throws {
         let bench = try Bench()

@@ -9,7 +9,7 @@ struct ReasonTests {
         "Every refusal has its reason in the body, beside Amalgam8's text",
         arguments: [
             (.post, "/api/v1/instances", #"{"ttl":"30"}"#, 400, "ttl: expected a whole number"),
-            (.post, "/api/v1/instances", "{", 400, "body at byte 1: expected a member's name"),
+            (.post, "/api/v1/instances", "{", 400, "body at byte 1: expected a field name"),
             (.post, "/api/v1/instances", "{}", 400, "service_name: missing or empty"),
             (.post, "/api/v1/instances", #"{"service_name":"x"}"#, 400, "endpoint: missing"),
             (
@@ -17,21 +17,24 @@ struct ReasonTests {
                 "endpoint.type: missing or empty"
             ),
             (.post, "/api/v1/instances", Bench.body("x", ""), 400, "endpoint.value: missing or empty"),
-            (.post, "/api/v1/instances", Bench.body("x", "a", #","status":"ALL""#), 400, #"status: "ALL" is none"#),
+            (
+                .post, "/api/v1/instances", Bench.body("x", "a", #","status":"ALL""#), 400,
+                #"status: "ALL" is not a valid status"#
+            ),
             (.post, "/api/v1/instances", Bench.body(long, "a"), 400, "service name: 65 bytes, expected at most 64"),
-            (.get, "/api/v1/instances?colour=red", nil, 400, #""colour" is not one of"#),
+            (.get, "/api/v1/instances?colour=red", nil, 400, #"unknown parameter "colour""#),
             (.get, "/api/v1/instances?fields=colour", nil, 400, #"fields: "colour" is not one of"#),
             (.get, "/api/v1/instances/none", nil, 404, "id: no such instance"),
             (.put, "/api/v1/instances/none", Bench.body("x", "a"), 410, "id: no such instance"),
             (.put, "/api/v1/instances/none/heartbeat", nil, 410, "id: no such instance"),
             (.delete, "/api/v1/instances/none", nil, 410, "id: no such instance"),
-            (.get, "/api/v1/services/none", nil, 404, #"service "none": it has no instance"#),
+            (.get, "/api/v1/services/none", nil, 404, #"service "none" has no instances"#),
             (.get, "/api/v1/nothing", nil, 404, "path: no such route"),
             (.patch, "/api/v1/services", nil, 405, "allowed methods: GET"),
             (.get, "/api/v1/services/%fc", nil, 400, "path: invalid percent-encoding"),
             (.get, "/api/v1/instances?service_name=%fc", nil, 400, "query: invalid percent-encoding"),
             (.get, "/api/v1/events?service_name=%fc", nil, 400, "query: invalid percent-encoding"),
-            (.get, "/api/v1/events?colour=red", nil, 400, "query: only service_name"),
+            (.get, "/api/v1/events?colour=red", nil, 400, "query: the only supported parameter is service_name"),
             (.get, "/api/v1/cluster/members", nil, 409, "gossip is disabled"),
         ] as [(RequestMethod, String, String?, Int, String)])
     func reasons(method: RequestMethod, target: String, body: String?, status: Int, reason: String) async throws {

@@ -9,6 +9,6 @@ struct ResponseLimitTests {
         let bench = try Bench()
         _ = try await bench.register("web", "10.0.0.1:80")
         let answer = await ResponseLimit.$bytes.withValue(10) { await bench.ask(.get, "/api/v1/\(path)") }
-        #expect(answer.status == .badRequest && answer.text.contains("ask for less"))
+        #expect(answer.status == .badRequest && answer.text.contains("request less"))
     }
 }

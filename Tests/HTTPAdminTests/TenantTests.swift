@@ -44,7 +44,7 @@ struct TenantTests {
                 .post, "/api/v1/instances", Bench.body("of-" + tenant, "10.0.0.1:80"),
                 headers: [.authorization: "Bearer " + tenant])
             #expect(answer.status == .created, "\(answer.text)")
-            #expect(answer.text.contains("its namespace has no domain") == (tenant == "red"))
+            #expect(answer.text.contains("the namespace has no DNS domain") == (tenant == "red"))
         }
         for (tenant, other) in [("red", "blue"), ("blue", "red")] {
             for path in ["skipped", "services", "instances"] {

@@ -138,7 +138,7 @@ struct HandshakeBoundsTests {
         let answer = try Self.send(start, to: try port.connect())
         #expect(answer.hasPrefix("HTTP/1.1 400 Bad Request\r\n"))
         #expect(answer.contains("Connection: close\r\n"))
-        #expect(answer.hasSuffix("https://\n"))
+        #expect(answer.hasSuffix("use an https:// URL\n"))
         #expect(port.counters.total(.withoutTLS) == 1)
         #expect(port.handshakes == 0)
     }

@@ -132,7 +132,7 @@ struct ClusterTests {
         // Nobody there: nothing changes, and it says so.
         let silent = try await last.ask(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
         #expect(silent.status == 502)
-        #expect(String(decoding: silent.body, as: UTF8.self).contains("this node stays out of its cluster"))
+        #expect(String(decoding: silent.body, as: UTF8.self).contains("this node has not rejoined the cluster"))
         #expect(try await last.ask(.POST, "leave").status == 409)
         #expect(try await last.server.get("/readyz") == 200)
         // What is degraded is looked at every second.

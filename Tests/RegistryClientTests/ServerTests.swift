@@ -79,7 +79,7 @@ struct ServerTests {
         #expect(away?.code == .unreachable && away?.servers == ["http://127.0.0.1:1"])
         let refused = await failure { _ = try await RegdnsClient(server.url).register(NewInstance("", at: "h:1")) }
         #expect(refused?.code == .refused && refused?.status == 400)
-        #expect(refused?.why == "Service name is required (service_name: it is missing or empty)")
+        #expect(refused?.why == "Service name is required (service_name: missing or empty)")
         let stranger = await failure {
             try await RegdnsClient(server.url, token: "stranger").keepRegistered(NewInstance("web", at: "h:1"))
         }

@@ -48,7 +48,7 @@ struct TokenKeysTests {
             let fault = try #require(given.fault, "\(error)")
             #expect("\(error)".contains(fault), "\(error)")
             // Only then may it be a token of another kind.
-            #expect(error.isOfAnotherKind == (fault == "no JSON web token"))
+            #expect(error.isOfAnotherKind == (fault == "not a JWT"))
         }
     }
 
