@@ -173,7 +173,7 @@ package final class DataDirectory: Sendable {
             try RegistryFile.upgrade(database)
             return try RegistryFile(database: database, facts: facts)
         } catch {
-            guard error.kind == .damaged else { throw error }
+            guard error.kind == .damaged else { throw self.error(error).outOfSpace ?? error }
             return nil
         }
     }
@@ -191,16 +191,17 @@ package final class DataDirectory: Sendable {
             return DataDirectoryError(path: file, reason: refusal.reason, remedy: refusal.remedy)
         }
         // SQLite reports a file that cannot be created for lack of space like any other that it cannot open.
-        let isFull = error.kind == .full || (error.kind != .busy && FileNames.isFull(path))
+        let cause = [.denied, .other].contains(error.kind) && FileNames.isFull(path) ? SQLiteError.diskFull : error
         let remedy =
-            switch isFull ? SQLiteError.Kind.full : error.kind {
+            switch cause.kind {
             case .denied: "give this user read and write access to the files in \(path)"
             case .busy: "close the program that holds the lock on it"
             case .full: "free some disk space"
             case .damaged, .other: "check the disk for errors or use a different directory"
             }
         return DataDirectoryError(
-            path: file, reason: "cannot be used: \(error)", remedy: remedy, outOfSpace: isFull ? error : nil)
+            path: file, reason: "cannot be used: \(cause)", remedy: remedy,
+            outOfSpace: cause.kind == .full ? cause : nil)
     }
 
     /// Files that are nobody's to repair.

@@ -75,7 +75,10 @@ struct BackupRestoreTests {
 
     @Test("A restore through one node brings deleted entries of all namespaces back on three nodes")
     func cluster() async throws {
-        let servers = try await ClusterNode.cluster(3, try operatorFlags()).map(\.server)
+        let flags = try operatorFlags()
+        let first = try await ClusterNode("n1", flags)
+        var servers = [first.server]
+        for name in ["n2", "n3"] { servers.append(try await ClusterNode(name, join: [first], flags).server) }
         for tenant in ["default", "shop"] { try await servers[0].fill(token: tenant) }
         let saved = try await servers[0].permanentEntries(token: "secret")
         #expect(saved.count == 2 * 8)

@@ -35,10 +35,12 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The disk has refused what the system had taken (SQLITE_IOERR_FSYNC, SQLITE_IOERR_DIR_FSYNC).
     var isUnsynced: Bool { code == 1034 || code == 1290 }
 
+    static let diskFull = SQLiteError(code: 13, message: "database or disk is full")
+
     /// What was read is not what was written.
     static func damaged(_ message: String) -> SQLiteError { SQLiteError(code: 11, message: message) }
 
     var description: String {
-        "\(code == Self.indexCannotGrow ? "database or disk is full" : message) (SQLite \(code))"
+        "\(code == Self.indexCannotGrow ? Self.diskFull.message : message) (SQLite \(code))"
     }
 }

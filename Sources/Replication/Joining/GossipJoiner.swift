@@ -1,3 +1,4 @@
+import FoundationEssentials
 package import Logging
 package import Memberlist
 
@@ -177,7 +178,8 @@ package actor GossipJoiner {
             try file.write(candidates)
             saved = candidates
         } catch {
-            logger.warning("failed to save the peer list", metadata: ["reason": "\(error)"])
+            let reason = (error as? CocoaError)?.code == .fileWriteOutOfSpace ? "the disk is full" : "\(error)"
+            logger.warning("failed to save the peer list", metadata: ["reason": "\(reason)"])
         }
     }
 

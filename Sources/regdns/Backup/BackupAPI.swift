@@ -18,14 +18,10 @@ struct BackupAPI: Sendable {
     let isOpen: Bool
 
     func addRoutes(to routes: inout RouteTable<Operation>) {
-        func add(
-            _ method: RequestMethod, _ path: String, _ name: String,
-            _ handle: @escaping @Sendable (Invocation) async throws(APIError) -> HTTPAnswer
-        ) {
-            routes.add(method, path, Operation(name, access: .tenant, handle: handle).alsoForOperators)
-        }
-        add(.get, Self.backupPath, "Backup") { invocation throws(APIError) in try await backup(invocation) }
-        add(.post, Self.restorePath, "Restore") { invocation throws(APIError) in try await restore(invocation) }
+        let download = Operation("Backup", access: .tenant, handle: { call throws(APIError) in try await backup(call) })
+        let upload = Operation("Restore", access: .tenant, handle: { call throws(APIError) in try await restore(call) })
+        routes.add(.get, Self.backupPath, download.alsoForOperators)
+        routes.add(.post, Self.restorePath, upload.alsoForOperators)
     }
 
     private func backup(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {

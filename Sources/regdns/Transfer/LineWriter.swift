@@ -24,7 +24,9 @@ final class LineWriter {
             guard let failure = error as? StreamFile.Failure else { throw error }
             throw UserError(
                 .refused, what: path ?? "standard output", why: "cannot be written: \(failure.why)",
-                remedy: "check the directory, its permissions and its free space")
+                remedy: path == nil
+                    ? "check the pipe or file that it goes to"
+                    : "check the directory, its permissions and its free space")
         }
     }
 
