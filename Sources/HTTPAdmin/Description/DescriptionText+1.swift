@@ -226,231 +226,231 @@ extension DescriptionText {
          response is the file that regdns backup writes. It covers all namespaces with the operator token or on a serv\#
         er without authentication, and otherwise the client's own namespace. A complete response ends with a line that\#
          has the entry count and the SHA-256 of all previous lines.","parameters":[{"name":"ns","in":"query","descript\#
-        ion":"Back up only this namespace","schema":{"type":"string"},"example":"default"}],"responses":{"200":{"descr\#
-        iption":"One JSON object per line","content":{"application/x-ndjson":{}}},"301":{"$ref":"#/components/response\#
-        s/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthor\#
-        ized"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":\#
-        {"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#\#
-        /components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components\#
-        /responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/restore":{"post":{"op\#
-        erationId":"Restore","tags":["transfer"],"summary":"Restore or prune a batch of permanent entries","descriptio\#
-        n":"Each operation is applied separately and has its own result. Leased and discovered instances and locked ke\#
-        ys are skipped. The body may be up to 16 MiB. A namespace other than the client's own requires the operator to\#
-        ken.","parameters":[{"name":"ns","in":"query","description":"Namespace to write to; the default is the client'\#
-        s own","schema":{"type":"string"},"example":"default"},{"name":"dry_run","in":"query","description":"Whether t\#
-        o only validate the operations","schema":{"type":"string","enum":["true","false"]}}],"requestBody":{"required"\#
-        :true,"content":{"application/json":{"schema":{"type":"object","description":"A batch of operations","required\#
-        ":["operations"],"properties":{"operations":{"type":"array","maxItems":256,"description":"Each is an object wi\#
-        th either put, an entry line of a backup as a string, or delete, an object with the entry's kind and its Base6\#
-        4-encoded name and instance ID (name, instance)","items":{"type":"object"}}},"example":{"operations":[{"put":"\#
-        {\"key\":\"/config/color\",\"value\":\"blue\"}"}]}}}}},"responses":{"200":{"description":"One result for each \#
-        operation, in order","content":{"application/json":{"schema":{"type":"object","required":["results"],"properti\#
-        es":{"results":{"type":"array","items":{"type":"object","required":["status"],"properties":{"status":{"type":"\#
-        string","enum":["ok","skipped","failed"]},"reason":{"type":"string","description":"Why the operation was skipp\#
-        ed or failed, or a warning"}}}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/compon\#
-        ents/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/re\#
-        sponses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLo\#
-        ng"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"4\#
-        29":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref\#
-        ":"#/components/responses/Unavailable"}}}},"/uptime":{"get":{"operationId":"Uptime","tags":["operations"],"sum\#
-        mary":"Get uptime, load averages and build information","security":[],"responses":{"200":{"description":"The h\#
-        ealth report in Amalgam8's format","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Uptim\#
-        e"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408\#
-        ":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/c\#
-        omponents/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/componen\#
-        ts/responses/Unavailable"}}}},"/healthz":{"get":{"operationId":"Health","tags":["operations"],"summary":"Check\#
-         liveness","description":"A 503 response lists the components that are stalled; restart the server.","security\#
-        ":[],"responses":{"200":{"description":"The server is alive; the other fields describe its configuration","con\#
-        tent":{"application/json":{"schema":{"type":"object","required":["status","node"],"properties":{"status":{"con\#
-        st":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{"$ref":"#/component\#
-        s/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses\#
-        /TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},\#
-        "431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"hea\#
-        d":{"operationId":"HealthHead","tags":["operations"],"summary":"Same as GET, without a response body","descrip\#
-        tion":"A 503 response lists the components that are stalled; restart the server.","security":[],"responses":{"\#
-        200":{"description":"The server is alive; the other fields describe its configuration","content":{"application\#
-        /json":{"schema":{"type":"object","required":["status","node"],"properties":{"status":{"const":"alive"},"node"\#
-        :{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{"$ref":"#/components/responses/Malform\#
-        ed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"\#
-        $ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/co\#
-        mponents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/readyz":{"get":{"ope\#
-        rationId":"Ready","tags":["operations"],"summary":"Check readiness","description":"A 503 response lists the re\#
-        asons why the server is not ready.","security":[],"responses":{"200":{"description":"The server is ready","con\#
-        tent":{"application/json":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/r\#
-        esponses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/To\#
-        oSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"43\#
-        1":{"$ref":"#/components/responses/HeadTooLong"},"503":{"description":"The server is not ready, or is stalled"\#
-        ,"content":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/compon\#
-        ents/schemas/Error"}]}}}}}},"head":{"operationId":"ReadyHead","tags":["operations"],"summary":"Same as GET, wi\#
-        thout a response body","description":"A 503 response lists the reasons why the server is not ready.","security\#
-        ":[],"responses":{"200":{"description":"The server is ready","content":{"application/json":{"schema":{"$ref":"\#
-        #/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/compone\#
-        nts/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses\#
-        /TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLon\#
-        g"},"503":{"description":"The server is not ready, or is stalled","content":{"application/json":{"schema":{"an\#
-        yOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/components/schemas/Error"}]}}}}}}},"/metrics":{"get\#
-        ":{"operationId":"Metrics","tags":["operations"],"summary":"Get Prometheus metrics","security":[{},{"operators\#
-        ":[]}],"responses":{"200":{"description":"Metrics in the Prometheus text format","content":{"text/plain":{"sch\#
-        ema":{"type":"string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/respon\#
-        ses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Ope\#
-        ratorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"\#
-        415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"\#
-        $ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/c\#
-        omponents/responses/Unavailable"}}},"head":{"operationId":"MetricsHead","tags":["operations"],"summary":"Same \#
-        as GET, without a response body","security":[{},{"operators":[]}],"responses":{"200":{"description":"Metrics i\#
-        n the Prometheus text format","content":{"text/plain":{"schema":{"type":"string"}}}},"301":{"$ref":"#/componen\#
-        ts/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/respons\#
-        es/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/\#
-        TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},\#
-        "417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$re\#
-        f":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/openapi.json\#
-        ":{"get":{"operationId":"Description","tags":["operations"],"summary":"Get this OpenAPI document","security":[\#
-        ],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached copy","schema":{"type":"\#
-        string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"required":true,"descri\#
-        ption":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"application/json":{"sc\#
-        hema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$ref":"#/components/resp\#
-        onses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSl\#
-        ow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":\#
-        {"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"head":{"o\#
-        perationId":"DescriptionHead","tags":["operations"],"summary":"Same as GET, without a response body","security\#
-        ":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached copy","schema":{"type\#
-        ":"string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"required":true,"des\#
-        cription":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"application/json":{\#
-        "schema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$ref":"#/components/r\#
-        esponses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/To\#
-        oSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"43\#
-        1":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/\#
-        v1/status":{"get":{"operationId":"Status","tags":["operations"],"summary":"Get the status of this node","secur\#
-        ity":[{},{"operators":[]}],"responses":{"200":{"description":"Counts, configuration, problems and warnings","c\#
-        ontent":{"application/json":{"schema":{"$ref":"#/components/schemas/Status"}}}},"301":{"$ref":"#/components/re\#
-        sponses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Un\#
-        authorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSl\#
-        ow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417"\#
-        :{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#\#
-        /components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources":{\#
-        "get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","security":[{},{"operator\#
-        s":[]}],"responses":{"200":{"description":"The state of each source","content":{"application/json":{"schema":{\#
-        "type":"object","additionalProperties":false,"required":["sources"],"properties":{"sources":{"type":"array","i\#
-        tems":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$\#
-        ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#\#
-        /components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/compone\#
-        nts/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/respon\#
-        ses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadToo\#
-        Long"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns":{"description":"Avai\#
-        lable only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"summary":"List the URNs o\#
-        f the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"description":"The URNs b\#
-        y tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/compon\#
-        ents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/respo\#
-        nses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/response\#
-        s/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"\#
-        415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"\#
-        $ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/c\#
-        omponents/responses/Unavailable"}}},"put":{"operationId":"SetSSDPURNs","tags":["sources"],"summary":"Replace t\#
-        he URN list","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"application/json":{"s\#
-        chema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"description":"The URNs by tag","content":{\#
-        "application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTT\#
-        PSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"\#
-        },"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408"\#
-        :{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/c\#
-        omponents/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/\#
-        responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/H\#
-        eadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"post":{"operationId":"AddSSDPURNs","tags":\#
-        ["sources"],"summary":"Add URNs to the list","security":[{},{"operators":[]}],"requestBody":{"required":true,"\#
-        content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"descriptio\#
-        n":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$\#
-        ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/co\#
-        mponents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/compo\#
-        nents/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/respons\#
-        es/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentTyp\#
-        e"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{\#
-        "$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"delete":{"\#
-        operationId":"ForgetSSDPURNs","tags":["sources"],"summary":"Reset the URN list to the contents of the node's f\#
-        ile","security":[{},{"operators":[]}],"responses":{"200":{"description":"The URNs by tag","content":{"applicat\#
-        ion/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},\#
-        "400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{\#
-        "$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":\#
-        "#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components\#
+        ion":"Back up only this namespace","schema":{"type":"string","minLength":1,"maxLength":1024,"pattern":"^[^\\x0\#
+        0-\\x1f\\x7f]+$"},"example":"default"}],"responses":{"200":{"description":"One JSON object per line","content"\#
+        :{"application/x-ndjson":{}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/re\#
+        sponses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses\#
+        /Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"4\#
+        15":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$\#
+        ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/co\#
+        mponents/responses/Unavailable"}}}},"/api/v1/restore":{"post":{"operationId":"Restore","tags":["transfer"],"su\#
+        mmary":"Restore or prune a batch of permanent entries","description":"Each operation is applied separately and\#
+         has its own result. Leased and discovered instances and locked keys are skipped. The body may be up to 16 MiB\#
+        . A namespace other than the client's own requires the operator token.","parameters":[{"name":"ns","in":"query\#
+        ","description":"Namespace to write to; the default is the client's own","schema":{"type":"string","minLength"\#
+        :1,"maxLength":1024,"pattern":"^[^\\x00-\\x1f\\x7f]+$"},"example":"default"},{"name":"dry_run","in":"query","d\#
+        escription":"Whether to only validate the operations","schema":{"type":"string","enum":["true","false"]}}],"re\#
+        questBody":{"required":true,"content":{"application/json":{"schema":{"type":"object","description":"A batch of\#
+         operations","required":["operations"],"properties":{"operations":{"type":"array","maxItems":256,"description"\#
+        :"Each is an object with either put, an entry line of a backup as a string, or delete, an object with the entr\#
+        y's kind and its Base64-encoded name and instance ID (name, instance)","items":{"type":"object"}}},"example":{\#
+        "operations":[{"put":"{\"key\":\"/config/color\",\"value\":\"blue\"}"}]}}}}},"responses":{"200":{"description"\#
+        :"One result for each operation, in order","content":{"application/json":{"schema":{"type":"object","required"\#
+        :["results"],"properties":{"results":{"type":"array","items":{"type":"object","required":["status"],"propertie\#
+        s":{"status":{"type":"string","enum":["ok","skipped","failed"]},"reason":{"type":"string","description":"Why t\#
+        he operation was skipped or failed, or a warning"}}}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"\#
+        400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"\#
+        $ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/comp\#
+        onents/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/res\#
+        ponses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/Head\#
+        TooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/uptime":{"get":{"operationId":"Uptime","tag\#
+        s":["operations"],"summary":"Get uptime, load averages and build information","security":[],"responses":{"200"\#
+        :{"description":"The health report in Amalgam8's format","content":{"application/json":{"schema":{"$ref":"#/co\#
+        mponents/schemas/Uptime"}}}},"400":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/res\#
+        ponses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLon\#
+        g"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"50\#
+        3":{"$ref":"#/components/responses/Unavailable"}}}},"/healthz":{"get":{"operationId":"Health","tags":["operati\#
+        ons"],"summary":"Check liveness","description":"A 503 response lists the components that are stalled; restart \#
+        the server.","security":[],"responses":{"200":{"description":"The server is alive; the other fields describe i\#
+        ts configuration","content":{"application/json":{"schema":{"type":"object","required":["status","node"],"prope\#
+        rties":{"status":{"const":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400\#
+        ":{"$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"\#
+        #/components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/r\#
+        esponses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/response\#
+        s/Unavailable"}}},"head":{"operationId":"HealthHead","tags":["operations"],"summary":"Same as GET, without a r\#
+        esponse body","description":"A 503 response lists the components that are stalled; restart the server.","secur\#
+        ity":[],"responses":{"200":{"description":"The server is alive; the other fields describe its configuration","\#
+        content":{"application/json":{"schema":{"type":"object","required":["status","node"],"properties":{"status":{"\#
+        const":"alive"},"node":{"type":"string"}},"additionalProperties":{"type":"string"}}}}},"400":{"$ref":"#/compon\#
+        ents/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/respon\#
+        ses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected\#
+        "},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},\#
+        "/readyz":{"get":{"operationId":"Ready","tags":["operations"],"summary":"Check readiness","description":"A 503\#
+         response lists the reasons why the server is not ready.","security":[],"responses":{"200":{"description":"The\#
+         server is ready","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{\#
+        "$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/c\#
+        omponents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/resp\#
+        onses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"description":"The server is not\#
+         ready, or is stalled","content":{"application/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readine\#
+        ss"},{"$ref":"#/components/schemas/Error"}]}}}}}},"head":{"operationId":"ReadyHead","tags":["operations"],"sum\#
+        mary":"Same as GET, without a response body","description":"A 503 response lists the reasons why the server is\#
+         not ready.","security":[],"responses":{"200":{"description":"The server is ready","content":{"application/jso\#
+        n":{"schema":{"$ref":"#/components/schemas/Readiness"}}}},"400":{"$ref":"#/components/responses/Malformed"},"4\#
+        03":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"\#
+        #/components/responses/TooLong"},"417":{"$ref":"#/components/responses/Unexpected"},"431":{"$ref":"#/component\#
+        s/responses/HeadTooLong"},"503":{"description":"The server is not ready, or is stalled","content":{"applicatio\#
+        n/json":{"schema":{"anyOf":[{"$ref":"#/components/schemas/Readiness"},{"$ref":"#/components/schemas/Error"}]}}\#
+        }}}}},"/metrics":{"get":{"operationId":"Metrics","tags":["operations"],"summary":"Get Prometheus metrics","sec\#
+        urity":[{},{"operators":[]}],"responses":{"200":{"description":"Metrics in the Prometheus text format","conten\#
+        t":{"text/plain":{"schema":{"type":"string"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref\#
+        ":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/co\#
+        mponents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components\#
         /responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses\#
         /Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLon\#
-        g"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns/{urn}":{"description":"A\#
-        vailable only with --catalog-ssdp.","delete":{"operationId":"RemoveSSDPURN","tags":["sources"],"summary":"Remo\#
-        ve one URN","security":[{},{"operators":[]}],"parameters":[{"name":"urn","in":"path","required":true,"descript\#
-        ion":"The URN","schema":{"type":"string","minLength":1},"example":"urn:schemas-upnp-org:service:api:2.0"}],"re\#
-        sponses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components\#
-        /schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Mal\#
-        formed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsO\#
-        nly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{\#
-        "$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/com\#
-        ponents/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components\#
-        /responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses\#
-        /Unavailable"}}}},"/api/v1/cluster/members":{"get":{"operationId":"ClusterMembers","tags":["cluster"],"summary\#
-        ":"List cluster members","security":[{},{"operators":[]}],"responses":{"200":{"description":"All members that \#
-        this node knows","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"requir\#
-        ed":["members"],"properties":{"members":{"type":"array","items":{"$ref":"#/components/schemas/Member"}}}}}}},"\#
-        301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$re\#
-        f":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":\#
-        "#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/component\#
-        s/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/response\#
-        s/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLo\#
-        ng"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/sync":{"get":{"operationId":"Clus\#
-        terSync","tags":["cluster"],"summary":"Get this node's replication state","security":[{},{"operators":[]}],"re\#
-        sponses":{"200":{"description":"Replication progress by origin and by peer","content":{"application/json":{"sc\#
-        hema":{"$ref":"#/components/schemas/Sync"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":\#
-        "#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/comp\#
-        onents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/r\#
-        esponses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/Con\#
-        tentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},\#
-        "431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/a\#
-        pi/v1/cluster/verify":{"post":{"operationId":"ClusterVerify","tags":["cluster"],"summary":"Compare this node's\#
-         data with every other member's","security":[{},{"operators":[]}],"responses":{"200":{"description":"The resul\#
-        t for each member","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Verification"}}}},"30\#
+        g"},"503":{"$ref":"#/components/responses/Unavailable"}}},"head":{"operationId":"MetricsHead","tags":["operati\#
+        ons"],"summary":"Same as GET, without a response body","security":[{},{"operators":[]}],"responses":{"200":{"d\#
+        escription":"Metrics in the Prometheus text format","content":{"text/plain":{"schema":{"type":"string"}}}},"30\#
         1":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref"\#
         :"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#\#
-        /components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/\#
-        responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/\#
-        Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong\#
-        "},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/events":{"get":{"operationId":"Clus\#
-        terEvents","tags":["cluster"],"summary":"Watch membership events","security":[{},{"operators":[]}],"responses"\#
-        :{"200":{"$ref":"#/components/responses/Stream"},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$re\#
-        f":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/c\#
-        omponents/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/component\#
-        s/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/\#
-        ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany\#
-        "},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},\#
-        "/api/v1/cluster/join":{"post":{"operationId":"ClusterJoin","tags":["cluster"],"summary":"Join a cluster","sec\#
-        urity":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"application/json":{"schema":{"type":"o\#
-        bject","required":["addresses"],"properties":{"addresses":{"type":"array","minItems":1,"maxItems":64,"items":{\#
-        "type":"string"},"description":"Gossip addresses of existing members, as HOST:PORT"}}},"example":{"addresses":\#
-        ["10.0.0.2:7946"]}}}},"responses":{"200":{"description":"The number of addresses tried, and those that respond\#
-        ed","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["dialled\#
-        ","joined"],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","items":{"type":"string"}},"Er\#
-        ror":{"type":"string"},"detail":{"type":"string"}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400"\#
-        :{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref\#
-        ":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/com\#
-        ponents/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/resp\#
-        onses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/T\#
-        ooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"502":{"description":"No address responded","cont\#
-        ent":{"application/json":{"schema":{"type":"object","additionalProperties":false,"required":["dialled","joined\#
-        "],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","items":{"type":"string"}},"Error":{"ty\#
-        pe":"string"},"detail":{"type":"string"}}}}}},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/\#
-        cluster/leave":{"post":{"operationId":"ClusterLeave","tags":["cluster"],"summary":"Leave the cluster","descrip\#
-        tion":"The node continues to serve as a standalone server.","security":[{},{"operators":[]}],"responses":{"200\#
-        ":{"description":"Success","content":{"application/json":{"schema":{"type":"object","additionalProperties":fal\#
-        se}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"40\#
-        1":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":\#
-        {"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/c\#
-        omponents/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/\#
-        responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/H\#
-        eadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/force-leave/{node}":{"pos\#
-        t":{"operationId":"ClusterForceLeave","tags":["cluster"],"summary":"Remove a failed member","security":[{},{"o\#
-        perators":[]}],"parameters":[{"name":"node","in":"path","required":true,"description":"Member name","schema":{\#
-        "type":"string","minLength":1}}],"responses":{"200":{"description":"Success","content":{"application/json":{"s\#
-        chema":{"type":"object","additionalProperties":false}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"40\#
-        0":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$r\#
-        ef":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/\#
-        components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/r\#
-        esponses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/U\#
-        nexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"\#
-        },"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/keys":{"get":{"operationId":"Cluster
+        /components/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/re\#
+        sponses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses\#
+        /TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailab\#
+        le"}}}},"/openapi.json":{"get":{"operationId":"Description","tags":["operations"],"summary":"Get this OpenAPI \#
+        document","security":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached co\#
+        py","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag":{"\#
+        required":true,"description":"Changes whenever the document changes","schema":{"type":"string"}}},"content":{"\#
+        application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{"$r\#
+        ef":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/comp\#
+        onents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/respons\#
+        es/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unav\#
+        ailable"}}},"head":{"operationId":"DescriptionHead","tags":["operations"],"summary":"Same as GET, without a re\#
+        sponse body","security":[],"parameters":[{"name":"If-None-Match","in":"header","description":"ETag of a cached\#
+         copy","schema":{"type":"string"}}],"responses":{"200":{"description":"The OpenAPI document","headers":{"ETag"\#
+        :{"required":true,"description":"Changes whenever the document changes","schema":{"type":"string"}}},"content"\#
+        :{"application/json":{"schema":{"type":"object"}}}},"304":{"description":"The cached copy is current"},"400":{\#
+        "$ref":"#/components/responses/Malformed"},"403":{"$ref":"#/components/responses/Rejected"},"408":{"$ref":"#/c\#
+        omponents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"417":{"$ref":"#/components/resp\#
+        onses/Unexpected"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/U\#
+        navailable"}}}},"/api/v1/status":{"get":{"operationId":"Status","tags":["operations"],"summary":"Get the statu\#
+        s of this node","security":[{},{"operators":[]}],"responses":{"200":{"description":"Counts, configuration, pro\#
+        blems and warnings","content":{"application/json":{"schema":{"$ref":"#/components/schemas/Status"}}}},"301":{"\#
+        $ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/c\#
+        omponents/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/comp\#
+        onents/responses/TooSlow"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/respons\#
+        es/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooM\#
+        any"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}\#
+        }},"/api/v1/sources":{"get":{"operationId":"Sources","tags":["sources"],"summary":"List discovery sources","se\#
+        curity":[{},{"operators":[]}],"responses":{"200":{"description":"The state of each source","content":{"applica\#
+        tion/json":{"schema":{"type":"object","additionalProperties":false,"required":["sources"],"properties":{"sourc\#
+        es":{"type":"array","items":{"$ref":"#/components/schemas/Source"}}}}}}},"301":{"$ref":"#/components/responses\#
+        /HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthori\#
+        zed"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"4\#
+        13":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref\#
+        ":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/compon\#
+        ents/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns\#
+        ":{"description":"Available only with --catalog-ssdp.","get":{"operationId":"SSDPURNs","tags":["sources"],"sum\#
+        mary":"List the URNs of the SSDP devices to register","security":[{},{"operators":[]}],"responses":{"200":{"de\#
+        scription":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"\#
+        301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$re\#
+        f":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":\#
+        "#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"413":{"$ref":"#/components\#
+        /responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses\#
+        /Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLon\#
+        g"},"503":{"$ref":"#/components/responses/Unavailable"}}},"put":{"operationId":"SetSSDPURNs","tags":["sources"\#
+        ],"summary":"Replace the URN list","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{\#
+        "application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"responses":{"200":{"description":"The UR\#
+        Ns by tag","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/co\#
+        mponents/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/r\#
+        esponses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/resp\#
+        onses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflic\#
+        t"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":\#
+        {"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/\#
+        components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}},"post":{"operationId"\#
+        :"AddSSDPURNs","tags":["sources"],"summary":"Add URNs to the list","security":[{},{"operators":[]}],"requestBo\#
+        dy":{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"response\#
+        s":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema":{"$ref":"#/components/schem\#
+        as/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed\#
+        "},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},\#
+        "404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref"\#
+        :"#/components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/component\#
+        s/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/respo\#
+        nses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unava\#
+        ilable"}}},"delete":{"operationId":"ForgetSSDPURNs","tags":["sources"],"summary":"Reset the URN list to the co\#
+        ntents of the node's file","security":[{},{"operators":[]}],"responses":{"200":{"description":"The URNs by tag\#
+        ","content":{"application/json":{"schema":{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/\#
+        responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/\#
+        Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/Not\#
+        Found"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413"\#
+        :{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"\#
+        #/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/component\#
+        s/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/sources/ssdp/urns/{u\#
+        rn}":{"description":"Available only with --catalog-ssdp.","delete":{"operationId":"RemoveSSDPURN","tags":["sou\#
+        rces"],"summary":"Remove one URN","security":[{},{"operators":[]}],"parameters":[{"name":"urn","in":"path","re\#
+        quired":true,"description":"The URN","schema":{"type":"string","minLength":1},"example":"urn:schemas-upnp-org:\#
+        service:api:2.0"}],"responses":{"200":{"description":"The URNs by tag","content":{"application/json":{"schema"\#
+        :{"$ref":"#/components/schemas/URNs"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/co\#
+        mponents/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/component\#
+        s/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFound"},"408":{"$ref":"#/components/respo\#
+        nses/TooSlow"},"409":{"$ref":"#/components/responses/Conflict"},"413":{"$ref":"#/components/responses/TooLong"\#
+        },"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429"\#
+        :{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"\#
+        #/components/responses/Unavailable"}}}},"/api/v1/cluster/members":{"get":{"operationId":"ClusterMembers","tags\#
+        ":["cluster"],"summary":"List cluster members","security":[{},{"operators":[]}],"responses":{"200":{"descripti\#
+        on":"All members that this node knows","content":{"application/json":{"schema":{"type":"object","additionalPro\#
+        perties":false,"required":["members"],"properties":{"members":{"type":"array","items":{"$ref":"#/components/sc\#
+        hemas/Member"}}}}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/M\#
+        alformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/Operator\#
+        sOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413\#
+        ":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":\#
+        "#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/componen\#
+        ts/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/sync":{"get\#
+        ":{"operationId":"ClusterSync","tags":["cluster"],"summary":"Get this node's replication state","security":[{}\#
+        ,{"operators":[]}],"responses":{"200":{"description":"Replication progress by origin and by peer","content":{"\#
+        application/json":{"schema":{"$ref":"#/components/schemas/Sync"}}}},"301":{"$ref":"#/components/responses/HTTP\#
+        SOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"}\#
+        ,"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{\#
+        "$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/co\#
+        mponents/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/component\#
+        s/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/response\#
+        s/Unavailable"}}}},"/api/v1/cluster/verify":{"post":{"operationId":"ClusterVerify","tags":["cluster"],"summary\#
+        ":"Compare this node's data with every other member's","security":[{},{"operators":[]}],"responses":{"200":{"d\#
+        escription":"The result for each member","content":{"application/json":{"schema":{"$ref":"#/components/schemas\#
+        /Verification"}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Mal\#
+        formed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/OperatorsO\#
+        nly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":\#
+        {"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#\#
+        /components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components\#
+        /responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/events":{"get\#
+        ":{"operationId":"ClusterEvents","tags":["cluster"],"summary":"Watch membership events","security":[{},{"opera\#
+        tors":[]}],"responses":{"200":{"$ref":"#/components/responses/Stream"},"301":{"$ref":"#/components/responses/H\#
+        TTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorize\#
+        d"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409\#
+        ":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#\#
+        /components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/compon\#
+        ents/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"503":{"$ref":"#/components/respo\#
+        nses/Unavailable"}}}},"/api/v1/cluster/join":{"post":{"operationId":"ClusterJoin","tags":["cluster"],"summary"\#
+        :"Join a cluster","security":[{},{"operators":[]}],"requestBody":{"required":true,"content":{"application/json\#
+        ":{"schema":{"type":"object","required":["addresses"],"properties":{"addresses":{"type":"array","minItems":1,"\#
+        maxItems":64,"items":{"type":"string"},"description":"Gossip addresses of existing members, as HOST:PORT"}}},"\#
+        example":{"addresses":["10.0.0.2:7946"]}}}},"responses":{"200":{"description":"The number of addresses tried, \#
+        and those that responded","content":{"application/json":{"schema":{"type":"object","additionalProperties":fals\#
+        e,"required":["dialled","joined"],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","items":\#
+        {"type":"string"}},"Error":{"type":"string"},"detail":{"type":"string"}}}}}},"301":{"$ref":"#/components/respo\#
+        nses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Unaut\#
+        horized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"\#
+        },"409":{"$ref":"#/components/responses/NoCluster"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$r\#
+        ef":"#/components/responses/ContentType"},"417":{"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/\#
+        components/responses/TooMany"},"431":{"$ref":"#/components/responses/HeadTooLong"},"502":{"description":"No ad\#
+        dress responded","content":{"application/json":{"schema":{"type":"object","additionalProperties":false,"requir\#
+        ed":["dialled","joined"],"properties":{"dialled":{"type":"integer"},"joined":{"type":"array","items":{"type":"\#
+        string"}},"Error":{"type":"string"},"detail":{"type":"string"}}}}}},"503":{"$ref":"#/components/responses/Unav\#
+        ailable"}}}},"/api/v1/cluster/leave":{"post":{"operationId":"ClusterLeave","tags":["cluster"],"summary":"Leave\#
+         the cluster","description":"The node continues to serve as a standalone server.","security":[{},{"operators":\#
+        []}],"responses":{"200":{"description":"Success","content":{"application/json":{"schema":{"type":"object","add\#
+        itionalProperties":false}}}},"301":{"$ref":"#/components/responses/HTTPSOnly"},"400":{"$ref":"#/components/res\#
+        ponses/Malformed"},"401":{"$ref":"#/components/responses/Unauthorized"},"403":{"$ref":"#/components/responses/\#
+        OperatorsOnly"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluste\#
+        r"},"413":{"$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":\#
+        {"$ref":"#/components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/\#
+        components/responses/HeadTooLong"},"503":{"$ref":"#/components/responses/Unavailable"}}}},"/api/v1/cluster/for\#
+        ce-leave/{node}":{"post":{"operationId":"ClusterForceLeave","tags":["cluster"],"summary":"Remove a failed memb\#
+        er","security":[{},{"operators":[]}],"parameters":[{"name":"node","in":"path","required":true,"description":"M\#
+        ember name","schema":{"type":"string","minLength":1}}],"responses":{"200":{"description":"Success","content":{\#
+        "application/json":{"schema":{"type":"object","additionalProperties":false}}}},"301":{"$ref":"#/components/res\#
+        ponses/HTTPSOnly"},"400":{"$ref":"#/components/responses/Malformed"},"401":{"$ref":"#/components/responses/Una\#
+        uthorized"},"403":{"$ref":"#/components/responses/OperatorsOnly"},"404":{"$ref":"#/components/responses/NotFou\#
+        nd"},"408":{"$ref":"#/components/responses/TooSlow"},"409":{"$ref":"#/components/responses/NoCluster"},"413":{\#
+        "$ref":"#/components/responses/TooLong"},"415":{"$ref":"#/components/responses/ContentType"},"417":{"$ref":"#/\#
+        components/responses/Unexpected"},"429":{"$ref":"#/components/responses/TooMany"},"431":{"$ref":"#/components/
         """#
 }

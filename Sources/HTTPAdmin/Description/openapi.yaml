@@ -405,7 +405,7 @@ paths:
         server without authentication, and otherwise the client's own namespace. A complete response ends with a line
         that has the entry count and the SHA-256 of all previous lines.
       parameters:
-        - {name: ns, in: query, description: 'Back up only this namespace', schema: {type: string}, example: default}
+        - {name: ns, in: query, description: 'Back up only this namespace', schema: &namespace {type: string, minLength: 1, maxLength: 1024, pattern: '^[^\x00-\x1f\x7f]+$'}, example: default}
       responses:
         <<: *tenant
         '200': {description: 'One JSON object per line', content: {application/x-ndjson: {}}}
@@ -418,7 +418,7 @@ paths:
         Each operation is applied separately and has its own result. Leased and discovered instances and locked keys
         are skipped. The body may be up to 16 MiB. A namespace other than the client's own requires the operator token.
       parameters:
-        - {name: ns, in: query, description: "Namespace to write to; the default is the client's own", schema: {type: string}, example: default}
+        - {name: ns, in: query, description: "Namespace to write to; the default is the client's own", schema: *namespace, example: default}
         - {name: dry_run, in: query, description: 'Whether to only validate the operations', schema: {type: string, enum: ['true', 'false']}}
       requestBody:
         required: true

@@ -15,8 +15,12 @@ def whole(value):
 @schemathesis.hook
 def map_body(context, body):
     """To a schema 1.0 is a whole number, and to Amalgam8's registry it is none."""
-    body = whole(body)
-    # The schema cannot express that a numeric lease must equal ttl.
+    return whole(body)
+
+
+@schemathesis.hook
+def before_call(context, case, kwargs):
+    """The schema cannot express that a numeric lease must equal ttl. Unlike map_body, this runs in every phase."""
+    body = case.body
     if isinstance(body, dict) and all(type(body.get(name)) is int and 0 < body[name] < 2**32 for name in ("lease", "ttl")):
-        body["lease"] = body["ttl"]
-    return body
+        case.body = {**body, "lease": body["ttl"]}
