@@ -126,7 +126,7 @@ struct ListenerTLSTests {
         let stranger = try await secured.curl("\(etcd)/version")
         #expect(stranger.status != 0)
         #expect(stranger.output.isEmpty)
-        _ = try await secured.server.process.error(containing: "the client shows no certificate, and must")
+        _ = try await secured.server.process.error(containing: "did not present the required certificate")
         let known = try await secured.curl("--cert", client.certificate, "--key", client.key, "\(etcd)/version")
         #expect(known.output.contains("etcdserver"))
         try await secured.end()
