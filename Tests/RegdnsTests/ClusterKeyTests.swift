@@ -126,7 +126,7 @@ struct ClusterKeyTests {
         _ = try folder.write("n2", edited)
         let refused = try await again.ask(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#)
         #expect(refused.status == 409)
-        #expect(refused.headers.first(name: "Error-Detail")?.contains("somebody has changed it") == true)
+        #expect(refused.headers.first(name: "Error-Detail")?.contains("was modified after") == true)
         #expect(try String(contentsOfFile: files[1], encoding: .utf8) == edited)
         again.server.process.signal(SIGHUP)
         _ = try await eventually("both keys") { try await fingerprints(again).count == 2 ? true : nil }
