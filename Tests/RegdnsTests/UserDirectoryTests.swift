@@ -115,6 +115,6 @@ struct UserDirectoryTests {
             #expect(reply.status == status)
         }
         let colon = try await RegdnsProcess.run(["keygen", "user", "a:b"])
-        #expect(colon.status != 0 && colon.errors.contains("with a colon"))
+        #expect(colon.status != 0 && colon.errors.contains("cannot contain a colon"))
     }
 }
