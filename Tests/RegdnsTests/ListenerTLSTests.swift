@@ -103,7 +103,7 @@ struct ListenerTLSTests {
         }
         let plain = secured.server.http.replacing("https://", with: "http://")
         let listed = try await RegdnsProcess.run(["list", "--server", plain])
-        #expect(listed.errors.contains("This port requires HTTPS: use an https:// URL"), "\(listed)")
+        #expect(listed.errors.contains("requires HTTPS, but the request used plain HTTP"), "\(listed)")
         try await secured.end()
     }
 

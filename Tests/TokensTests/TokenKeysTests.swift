@@ -145,7 +145,7 @@ struct TokenKeysTests {
         let ended = #expect(throws: TokenFault.self) { try keys.claims(of: example.token, at: end) }
         #expect(ended == .expired(0))
         let nobody = #expect(throws: TokenFault.self) { try keys.claims(of: example.token, at: end - 1) }
-        #expect(nobody == .claim("namespace", expected: "a text that is not empty"))
+        #expect(nobody == .claim("namespace", expected: "a non-empty string"))
         // RFC 7519 §6.1: the same without a signature.
         let unsigned = #expect(throws: TokenFault.self) {
             try keys.claims(of: "eyJhbGciOiJub25lIn0.\(Self.body).", at: end - 1)
