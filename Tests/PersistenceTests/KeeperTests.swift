@@ -185,7 +185,7 @@ struct KeeperTests {
             disk.log = OpenFile("/dev/null", creating: false)
         }
         kept.keeper.syncLog()
-        #expect(kept.keeper.failure?.contains("synced") == true)
+        #expect(kept.keeper.failure?.contains("cannot sync") == true)
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("d")]) }
         try await kept.keeper.settle()
         #expect(kept.keeper.failure == nil)

@@ -71,6 +71,6 @@ struct ExternalStoreTests {
                 "regdns_store_stale_seconds 0", "regdns_store_revision 9", "regdns_store_questions 2",
                 "regdns_store_lists_total 3",
             ])
-        #expect(text.contains("# HELP regdns_store_revision Revision of the test's store behind this node"))
+        #expect(text.contains("# HELP regdns_store_revision Latest revision of the test's store"))
     }
 }

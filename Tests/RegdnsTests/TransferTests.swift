@@ -93,7 +93,7 @@ struct TransferTests {
     func refusals(isDry: Bool) async throws {
         let server = try await RunningServer()
         let cases = [
-            ("{", "3: is not valid JSON at column 2: expected a member's name"),
+            ("{", "3: is not valid JSON at column 2: expected a field name"),
             (#"{"instances":{}}"#, #"4: expected an object with "instance", "definition", "key""#),
             (#"{"instance":{"instance_id":"x"}}"#, #"5: expected the name of a service in "instance"."service_name""#),
             (
