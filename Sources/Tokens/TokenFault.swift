@@ -34,7 +34,7 @@ package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
         case .signature: "the signature does not match any configured key"
         case .expired(let seconds): "the token expired \(Self.text(seconds)) ago"
         case .notYetValid(let seconds): "the token is not valid for another \(Self.text(seconds))"
-        case .claim(let name, let expected): "the \(name) claim is not \(expected)"
+        case .claim(let name, let expected): "the \(name) claim must be \(expected)"
         case .unexpectedClaim(let name, let found, let accepted):
             "the \(name) claim is \(Self.summary(found)); expected "
                 + accepted.map { "\"\($0)\"" }.joined(separator: " or ")

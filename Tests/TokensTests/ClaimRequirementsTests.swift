@@ -30,7 +30,7 @@ struct ClaimRequirementsTests {
             (#""aud":["x","ab"]"#, #"the aud claim is "x", "ab"; expected "a" or "b""#),
             (#""aud":[]"#, #"the aud claim is missing; expected "a" or "b""#),
             (#""AUD":"a""#, #"the aud claim is missing; expected "a" or "b""#),
-            (#""aud":["a",1]"#, "the aud claim is not a string"), (#""aud":null"#, "the aud claim is not a string"),
+            (#""aud":["a",1]"#, "the aud claim must be a string"), (#""aud":null"#, "the aud claim must be a string"),
         ] as [(String, String?)])
     func audience(claims: String, reason: String?) {
         #expect(rejection(of: claims, ClaimRequirements(audiences: ["a", "b"])) == reason)
