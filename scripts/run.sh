@@ -5,7 +5,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 binary=${REGDNS:-}
 if [ -z "$binary" ]; then
     scripts/install-build.sh
-    echo '== Building regdns. The first build takes about 13 minutes of CPU time.'
+    echo '== Building regdns. The first build compiles all dependencies and takes a while.'
     export CONFIGURATION=${CONFIGURATION:-release}
     scripts/build.sh --product regdns
     binary=$PWD/.build/$CONFIGURATION/regdns
