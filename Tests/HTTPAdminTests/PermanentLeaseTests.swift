@@ -28,11 +28,12 @@ struct PermanentLeaseTests {
     }
 
     @Test(
-        "A numeric lease is a number of seconds, like ttl",
+        "The lease field gives a number of seconds or a duration, unless ttl is set",
         arguments: [
             (#""lease":45"#, 45), (#""lease":45,"ttl":45"#, 45), (#""lease":45,"ttl":0"#, 45),
             (#""lease":0,"ttl":45"#, 45), (#""lease":null,"ttl":45"#, 45), (#""lease":"","ttl":45"#, 45),
-            (#""lease":0"#, 30), (#""lease":1"#, 10), (#""lease":4294967295"#, 600),
+            (#""lease":20,"ttl":45"#, 45), (#""lease":"x","ttl":45"#, 45), (#""lease":{"a":1}"#, 30),
+            (#""lease":"1m30s""#, 90), (#""lease":0"#, 30), (#""lease":1"#, 10), (#""lease":4294967295"#, 600),
         ] as [(String, Int64)])
     func numeric(fields: String, seconds: Int64) async throws {
         let bench = try Bench()
@@ -47,8 +48,8 @@ struct PermanentLeaseTests {
     }
 
     @Test(
-        "A lease of the wrong type, or one that contradicts ttl, is rejected",
-        arguments: [#""30s""#, #""Never""#, #"{"a":1}"#, "true", "-1", "1.5", "4294967296", #"30,"ttl":45"#])
+        "A lease that is not a whole number of seconds is rejected",
+        arguments: [#""1500ms""#, #""Never""#, "-1", "1.5", "4294967296"])
     func invalid(lease: String) async throws {
         let bench = try Bench()
         let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("web", "a:1", #","lease":\#(lease)"#))

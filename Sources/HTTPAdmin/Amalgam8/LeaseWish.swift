@@ -1,9 +1,10 @@
+import Basics
 import HTTPServer
 import JSON
 
 /// How long a registration asks to live without a heartbeat.
 enum LeaseWish: Hashable, Sendable {
-    /// The `ttl` field or a numeric `lease` field; 0 selects the default.
+    /// The `ttl` field or else the `lease` field; 0 selects the default.
     case seconds(UInt32)
     /// `"lease":"never"`: it stays until it is deleted, whatever `ttl` says. Bounds of leases are for those that end.
     case never
@@ -11,20 +12,20 @@ enum LeaseWish: Hashable, Sendable {
     init(_ members: JSONMembers) throws(APIError) {
         let range = 0...Int64(UInt32.max)
         let ttl = try members.integer("ttl", in: range) ?? 0
-        var seconds: Int64 = 0
         switch members.any("lease") {
-        case nil, .string("")?: break
-        case .string("never")?:
-            self = .never
-            return
-        case .number?: seconds = try members.integer("lease", in: range) ?? 0
-        case let other?: throw members.mismatch("lease", other, expected: "a whole number of seconds or \"never\"")
+        case .string("never")?: self = .never
+        case .number? where ttl == 0: self = .seconds(UInt32(try members.integer("lease", in: range) ?? 0))
+        case .string(let text)? where ttl == 0 && !text.isEmpty:
+            guard let duration = DurationText.parse(text)?.components, duration.attoseconds == 0,
+                let seconds = UInt32(exactly: duration.seconds)
+            else {
+                throw members.mismatch(
+                    "lease", .string(text), expected: "whole seconds, such as 30 or \"30s\", or \"never\"")
+            }
+            self = .seconds(seconds)
+        // `ttl` takes precedence. Amalgam8 has no `lease` field, so its clients may use the name for anything.
+        default: self = .seconds(UInt32(ttl))
         }
-        guard ttl == 0 || seconds == 0 || ttl == seconds else {
-            throw RegistrationBody.failed.with(
-                detail: "lease: \(seconds) conflicts with ttl \(ttl); both set the lease in seconds, so send only one")
-        }
-        self = .seconds(UInt32(max(ttl, seconds)))
     }
 }
 

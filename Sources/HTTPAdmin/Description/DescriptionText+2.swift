@@ -125,138 +125,141 @@ extension DescriptionText {
         VICE. Only UP instances resolve"},"tags":{"type":["array","null"],"maxItems":64,"items":{"type":["string","nul\#
         l"]},"description":"Tags, which can be used in DNS names and as filters"},"metadata":{"description":"Any JSON \#
         value of up to 1,024 bytes"},"lease":{"anyOf":[{"type":["integer","null"],"minimum":0,"maximum":4294967295},{"\#
-        enum":["never",""]}],"description":"The lease in seconds, like ttl; if both are non-zero they must be equal. n\#
-        ever registers a permanent instance and overrides ttl"},"priority":{"type":["integer","null"],"minimum":0,"max\#
-        imum":65535,"description":"SRV priority; 0 selects the server default"},"weight":{"type":["integer","null"],"m\#
-        inimum":0,"maximum":65535,"description":"SRV weight; 0 is treated as 100"},"text":{"type":["string","null"],"m\#
-        axLength":1024,"description":"Content of the TXT record"},"ttl_answer":{"type":["integer","null"],"minimum":0,\#
-        "maximum":2147483647,"description":"DNS TTL in seconds; 0 selects the server default"}},"example":{"service_na\#
-        me":"web","endpoint":{"type":"http","value":"10.0.0.7:8001"},"ttl":60}},"Registration":{"type":"object","descr\#
-        iption":"The request body that registers an instance","required":["service_name","endpoint"],"properties":{"se\#
-        rvice_name":{"type":"string","minLength":1,"maxLength":64,"description":"Service name"},"endpoint":{"type":"ob\#
-        ject","description":"The address of the instance","required":["type","value"],"properties":{"type":{"enum":["t\#
-        cp","udp","http","https","user"]},"value":{"type":"string","minLength":1,"maxLength":128,"description":"HOST:P\#
-        ORT or a URL. Any other text is stored but does not resolve"}}},"ttl":{"type":["integer","null"],"minimum":0,"\#
-        maximum":4294967295,"description":"The lease in seconds (not the DNS TTL), clamped to --lease-min and --lease-\#
-        max. 0 or absent selects --lease-default"},"status":{"type":["string","null"],"pattern":"^([Uu][Pp]|[Ss][Tt][A\#
-        a][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$","description":"UP (the default),\#
-         STARTING or OUT_OF_SERVICE. Only UP instances resolve"},"tags":{"type":["array","null"],"maxItems":64,"items"\#
-        :{"type":["string","null"]},"description":"Tags, which can be used in DNS names and as filters"},"metadata":{"\#
-        description":"Any JSON value of up to 1,024 bytes"},"lease":{"anyOf":[{"type":["integer","null"],"minimum":0,"\#
-        maximum":4294967295},{"enum":["never",""]}],"description":"The lease in seconds, like ttl; if both are non-zer\#
-        o they must be equal. never registers a permanent instance and overrides ttl"},"priority":{"type":["integer","\#
-        null"],"minimum":0,"maximum":65535,"description":"SRV priority; 0 selects the server default"},"weight":{"type\#
-        ":["integer","null"],"minimum":0,"maximum":65535,"description":"SRV weight; 0 is treated as 100"},"text":{"typ\#
-        e":["string","null"],"maxLength":1024,"description":"Content of the TXT record"},"ttl_answer":{"type":["intege\#
-        r","null"],"minimum":0,"maximum":2147483647,"description":"DNS TTL in seconds; 0 selects the server default"},\#
-        "instance_id":{"type":["string","null"],"maxLength":255,"description":"Instance ID; derived from the service n\#
-        ame and endpoint if absent"}},"example":{"service_name":"web","instance_id":"i1","endpoint":{"type":"http","va\#
-        lue":"10.0.0.7:8000"},"tags":["v1"],"ttl":60}},"Registered":{"type":"object","description":"The result of a re\#
-        gistration","additionalProperties":false,"required":["id","links"],"properties":{"id":{"type":"string"},"ttl":\#
-        {"type":"integer","description":"The lease in seconds; absent for a permanent instance"},"links":{"type":"obje\#
-        ct","additionalProperties":false,"required":["self","heartbeat"],"properties":{"self":{"type":"string"},"heart\#
-        beat":{"type":"string"}}},"dns":{"type":"boolean","description":"Whether the instance resolves; present only i\#
-        f it does not resolve under its service name"},"dns_reason":{"type":"string","description":"Why the instance d\#
-        oes not resolve"},"dns_names":{"$ref":"#/components/schemas/Names"}}},"Instance":{"type":"object","description\#
-        ":"A registered instance","additionalProperties":false,"required":["id","endpoint"],"properties":{"id":{"type"\#
-        :"string"},"service_name":{"type":"string"},"endpoint":{"type":"object","additionalProperties":false,"required\#
-        ":["type","value"],"properties":{"type":{"type":"string"},"value":{"type":"string"}}},"ttl":{"type":"integer",\#
-        "description":"The lease in seconds; absent for a permanent instance"},"status":{"type":"string"},"metadata":{\#
-        },"last_heartbeat":{"type":"string","description":"RFC 3339 time; 0001-01-01T00:00:00Z for an instance without\#
-         heartbeats"},"tags":{"type":"array","items":{"type":"string"}},"priority":{"type":"integer"},"weight":{"type"\#
-        :"integer"},"text":{"type":"string"},"ttl_answer":{"type":"integer"},"key":{"type":"string","description":"The\#
-         key of the instance in the etcd API"},"source":{"type":"string","description":"The API or source that registe\#
-        red the instance; returned only if requested in fields"},"dns":{"type":"boolean","description":"Whether the in\#
-        stance resolves"},"dns_reason":{"type":"string","description":"Why the instance does not resolve"},"dns_names"\#
-        :{"$ref":"#/components/schemas/Names"}}},"Definition":{"type":"object","description":"A service definition. It\#
-         may contain any additional fields","properties":{"content_hash":{"type":["string","null"]},"docker_hash":{"ty\#
-        pe":["string","null"],"description":"Container image reference"},"requirements":{"type":["object","null"],"pro\#
-        perties":{"cpu":{"type":["number","null"]},"memory":{"type":["number","null"]},"network":{"type":["object","nu\#
-        ll"],"properties":{"soft":{"type":["object","null"],"properties":{"rtt":{"type":["number","null"],"description\#
-        ":"Round-trip time in milliseconds"}}},"hard":{"type":["object","null"],"properties":{"rtt":{"type":["number",\#
-        "null"],"description":"Round-trip time in milliseconds"}}}}}}}},"example":{"content_hash":"Qm1","docker_hash":\#
-        "team/web@sha256:1f","requirements":{"network":{"soft":{"rtt":20}},"cpu":2}}},"Record":{"type":"object","descr\#
-        iption":"A DNS record, with its data in zone file format","additionalProperties":false,"required":["name","typ\#
-        e","ttl","data"],"properties":{"name":{"type":"string"},"type":{"type":"string"},"ttl":{"type":"integer"},"dat\#
-        a":{"type":"string"}}},"Answer":{"type":"object","description":"A DNS response with an explanation","additiona\#
-        lProperties":false,"required":["name","type","rcode","authoritative","truncated","source","answers","authority\#
-        ","additional","why"],"properties":{"name":{"type":"string","description":"The queried name, with a trailing d\#
-        ot"},"type":{"type":"string"},"rcode":{"type":"string","description":"NOERROR, NXDOMAIN, REFUSED, SERVFAIL, \u\#
-        2026"},"authoritative":{"type":"boolean"},"truncated":{"type":"boolean","description":"Whether some records we\#
-        re omitted"},"source":{"enum":["registry","zone","forward","cache","local","none"],"description":"Origin of th\#
-        e response: registered instances (registry), a zone file (zone), an upstream server (forward), the forwarding \#
-        cache (cache), a built-in name (local), or none if the query was refused or failed"},"answers":{"type":"array"\#
-        ,"items":{"$ref":"#/components/schemas/Record"}},"authority":{"type":"array","items":{"$ref":"#/components/sch\#
-        emas/Record"}},"additional":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"why":{"type":"arr\#
-        ay","items":{"$ref":"#/components/schemas/Reason"}}},"example":{"name":"web.skydns.local.","type":"A","rcode":\#
-        "NOERROR","authoritative":true,"truncated":false,"source":"registry","answers":[{"name":"web.skydns.local.","t\#
-        ype":"A","ttl":60,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[{"what":"domain","text":"web.skydn\#
-        s.local is in the domain skydns.local, which is served from the registry."},{"what":"instance","text":"web/i1 \#
-        matches as an instance of the service; its TTL of 60 s is the time left on its lease.","key":"/skydns/local/sk\#
-        ydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","description":"One step of the explanatio\#
-        n","additionalProperties":false,"required":["what","text"],"properties":{"what":{"enum":["domain","name","inst\#
-        ance","left_out","record","alias","part","ttl","forward","access","nothing"],"description":"The topic: the dom\#
-        ain or zone (domain), the meaning of the name (name), an included instance (instance), an omitted instance (le\#
-        ft_out), zone file records (record), a CNAME (alias), a subset of a large result (part), the TTL (ttl), upstre\#
-        am servers (forward), access rules (access), or why there are no records (nothing)"},"text":{"type":"string","\#
-        description":"A human-readable explanation"},"key":{"type":"string","description":"Key of the instance concern\#
-        ed"},"id":{"type":"string"},"service":{"type":"string"}}},"Uptime":{"type":"object","additionalProperties":fal\#
-        se,"required":["UPTIME"],"properties":{"UPTIME":{"type":"object","additionalProperties":false,"required":["hea\#
-        lthy","properties"],"properties":{"healthy":{"type":"boolean"},"properties":{"type":"object","additionalProper\#
-        ties":false,"required":["uptime","load_1m","load_5m","load_15m","build_version","build_revision","build_date",\#
-        "build_goversion"],"properties":{"uptime":{"type":"string","description":"A duration such as 1h2m3s"},"load_1m\#
-        ":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"type":"number"},"build_version":{"type":"string"}\#
-        ,"build_revision":{"type":"string"},"build_date":{"type":"string"},"build_goversion":{"type":"string","descrip\#
-        tion":"The Swift compiler version"}}}}}}},"Readiness":{"type":"object","additionalProperties":false,"required"\#
-        :["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type":"array","items":{"type":"strin\#
-        g"},"description":"Why the server is not ready"},"degraded":{"type":"array","items":{"type":"string"},"descrip\#
-        tion":"Problems that do not affect readiness"}}},"Status":{"type":"object","additionalProperties":false,"requi\#
-        red":["node","version","ready","not_ready","uptime_seconds","revision","facts","counts","figures","degraded","\#
-        warnings"],"properties":{"node":{"type":"string"},"version":{"type":"string"},"ready":{"type":"boolean"},"not_\#
-        ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"integer"},"revision":{"type":"inte\#
-        ger"},"facts":{"type":"object","additionalProperties":{"type":"string"}},"counts":{"type":"object","additional\#
-        Properties":{"type":"integer"},"description":"Numbers of services, instances, leases and other entries"},"figu\#
-        res":{"type":"object","additionalProperties":{"type":["number","null"]},"description":"Other metrics, such as \#
-        queries per second and the number of members"},"degraded":{"type":"array","items":{"type":"object","additional\#
-        Properties":false,"required":["what","why"],"properties":{"what":{"type":"string"},"why":{"type":"string"}}}},\#
-        "warnings":{"type":"array","items":{"type":"string"},"description":"Settings that are risky or have no effect"\#
-        }}},"Source":{"type":"object","description":"A source that regdns discovers services from","additionalProperti\#
-        es":false,"required":["source","place","state","writer","things","registrations","entries","complaints","count\#
-        s"],"properties":{"source":{"type":"string"},"place":{"type":"string"},"state":{"enum":["connecting","connecte\#
-        d","lost"]},"problem":{"type":"string"},"writer":{"type":"boolean","description":"Whether this node writes the\#
-         instances of this source to the registry"},"last_list":{"type":"string"},"things":{"type":"integer","descript\#
-        ion":"Number of objects in the source, such as files or containers"},"registrations":{"type":"integer"},"entri\#
-        es":{"type":"integer"},"complaints":{"type":"array","items":{"type":"string"}},"counts":{"type":"object","addi\#
-        tionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","description":"The URNs of the SSDP devices to\#
-         register, in the format of RackHD's registry.json","required":["ssdp"],"properties":{"ssdp":{"type":"object",\#
-        "required":["tags"],"properties":{"tags":{"type":"object","description":"URNs by tag; each URN belongs to one \#
-        tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProperties":{"type":"array","items":\#
-        {"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp":{"tags":{"RackHD":["urn:sche\#
-        mas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperties":false,"required":["name","\#
-        address","state","role","version","ready","rtt_ms","since","incarnation","self","metadata"],"properties":{"nam\#
-        e":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspect","dead","left"]},"role":{"t\#
-        ype":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"rtt_ms":{"type":["number","nul\#
-        l"]},"since":{"type":"string","description":"RFC 3339 time of the last state change"},"incarnation":{"type":"i\#
-        nteger"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProperties":{"type":"string"}},"meta\#
-        data_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":false,"required":["phase","origin\#
-        ","context_hash","entries_hash","origins","peers","queues"],"properties":{"phase":{"type":"string"},"origin":{\#
-        "type":"string"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"origins":{"type":"array","\#
-        items":{"type":"object","additionalProperties":false,"required":["origin","head","floor","gaps","hash"],"prope\#
-        rties":{"origin":{"type":"string"},"head":{"type":"integer"},"floor":{"type":"integer"},"gaps":{"type":"intege\#
-        r"},"hash":{"type":"string"}}}},"peers":{"type":"array","items":{"type":"object","additionalProperties":false,\#
-        "required":["name","agreed"],"properties":{"name":{"type":"string"},"agreed":{"type":["string","null"]}}}},"qu\#
-        eues":{"type":"object","additionalProperties":{"type":"integer"}}}},"Verification":{"type":"object","additiona\#
-        lProperties":false,"required":["equal","context_hash","entries_hash","members"],"properties":{"equal":{"type":\#
-        "boolean"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"members":{"type":"array","items"\#
-        :{"type":"object","additionalProperties":false,"required":["name","verdict"],"properties":{"name":{"type":"str\#
-        ing"},"verdict":{"enum":["equal","behind","diverged","silent"]},"context_hash":{"type":"string"},"entries_hash\#
-        ":{"type":"string"}}}}}},"Keys":{"type":"object","additionalProperties":false,"required":["encrypted","epoch",\#
-        "kept","keys"],"properties":{"encrypted":{"type":"boolean"},"epoch":{"type":"integer","description":"Index of \#
-        the current key derived from the passphrase"},"kept":{"type":"boolean","description":"Whether the keys are per\#
-        sisted across a restart"},"warning":{"type":"string"},"keys":{"type":"array","items":{"type":"object","additio\#
-        nalProperties":false,"required":["kind","fingerprint","primary"],"properties":{"kind":{"enum":["key","passphra\#
-        se"]},"fingerprint":{"type":"string"},"primary":{"type":"boolean"}}}}}},"GossipKey":{"type":"object","required\#
-        ":["key"],"properties":{"key":{"type":"string","description":"16, 24 or 32 bytes in base64","pattern":"^([A-Za\#
-        -z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyMzQ1Njc4OWFiY2RlZg=="}}}}}
+        enum":["never",""]},{"type":"string","pattern":"^(0|([0-9]{1,4}[smh]){1,3})$"},{"type":["object","array","bool\#
+        ean"]}],"description":"The lease as seconds or a duration, unless ttl is set. never registers a permanent inst\#
+        ance and overrides ttl. Other JSON types are ignored, as in Amalgam8"},"priority":{"type":["integer","null"],"\#
+        minimum":0,"maximum":65535,"description":"SRV priority; 0 selects the server default"},"weight":{"type":["inte\#
+        ger","null"],"minimum":0,"maximum":65535,"description":"SRV weight; 0 is treated as 100"},"text":{"type":["str\#
+        ing","null"],"maxLength":1024,"description":"Content of the TXT record"},"ttl_answer":{"type":["integer","null\#
+        "],"minimum":0,"maximum":2147483647,"description":"DNS TTL in seconds; 0 selects the server default"}},"exampl\#
+        e":{"service_name":"web","endpoint":{"type":"http","value":"10.0.0.7:8001"},"ttl":60}},"Registration":{"type":\#
+        "object","description":"The request body that registers an instance","required":["service_name","endpoint"],"p\#
+        roperties":{"service_name":{"type":"string","minLength":1,"maxLength":64,"description":"Service name"},"endpoi\#
+        nt":{"type":"object","description":"The address of the instance","required":["type","value"],"properties":{"ty\#
+        pe":{"enum":["tcp","udp","http","https","user"]},"value":{"type":"string","minLength":1,"maxLength":128,"descr\#
+        iption":"HOST:PORT or a URL. Any other text is stored but does not resolve"}}},"ttl":{"type":["integer","null"\#
+        ],"minimum":0,"maximum":4294967295,"description":"The lease in seconds (not the DNS TTL), clamped to --lease-m\#
+        in and --lease-max. 0 or absent selects --lease-default"},"status":{"type":["string","null"],"pattern":"^([Uu]\#
+        [Pp]|[Ss][Tt][Aa][Rr][Tt][Ii][Nn][Gg]|[Oo][Uu][Tt]_[Oo][Ff]_[Ss][Ee][Rr][Vv][Ii][Cc][Ee])?$","description":"UP\#
+         (the default), STARTING or OUT_OF_SERVICE. Only UP instances resolve"},"tags":{"type":["array","null"],"maxIt\#
+        ems":64,"items":{"type":["string","null"]},"description":"Tags, which can be used in DNS names and as filters"\#
+        },"metadata":{"description":"Any JSON value of up to 1,024 bytes"},"lease":{"anyOf":[{"type":["integer","null"\#
+        ],"minimum":0,"maximum":4294967295},{"enum":["never",""]},{"type":"string","pattern":"^(0|([0-9]{1,4}[smh]){1,\#
+        3})$"},{"type":["object","array","boolean"]}],"description":"The lease as seconds or a duration, unless ttl is\#
+         set. never registers a permanent instance and overrides ttl. Other JSON types are ignored, as in Amalgam8"},"\#
+        priority":{"type":["integer","null"],"minimum":0,"maximum":65535,"description":"SRV priority; 0 selects the se\#
+        rver default"},"weight":{"type":["integer","null"],"minimum":0,"maximum":65535,"description":"SRV weight; 0 is\#
+         treated as 100"},"text":{"type":["string","null"],"maxLength":1024,"description":"Content of the TXT record"}\#
+        ,"ttl_answer":{"type":["integer","null"],"minimum":0,"maximum":2147483647,"description":"DNS TTL in seconds; 0\#
+         selects the server default"},"instance_id":{"type":["string","null"],"maxLength":255,"description":"Instance \#
+        ID; derived from the service name and endpoint if absent"}},"example":{"service_name":"web","instance_id":"i1"\#
+        ,"endpoint":{"type":"http","value":"10.0.0.7:8000"},"tags":["v1"],"ttl":60}},"Registered":{"type":"object","de\#
+        scription":"The result of a registration","additionalProperties":false,"required":["id","links"],"properties":\#
+        {"id":{"type":"string"},"ttl":{"type":"integer","description":"The lease in seconds; absent for a permanent in\#
+        stance"},"links":{"type":"object","additionalProperties":false,"required":["self","heartbeat"],"properties":{"\#
+        self":{"type":"string"},"heartbeat":{"type":"string"}}},"dns":{"type":"boolean","description":"Whether the ins\#
+        tance resolves; present only if it does not resolve under its service name"},"dns_reason":{"type":"string","de\#
+        scription":"Why the instance does not resolve"},"dns_names":{"$ref":"#/components/schemas/Names"}}},"Instance"\#
+        :{"type":"object","description":"A registered instance","additionalProperties":false,"required":["id","endpoin\#
+        t"],"properties":{"id":{"type":"string"},"service_name":{"type":"string"},"endpoint":{"type":"object","additio\#
+        nalProperties":false,"required":["type","value"],"properties":{"type":{"type":"string"},"value":{"type":"strin\#
+        g"}}},"ttl":{"type":"integer","description":"The lease in seconds; absent for a permanent instance"},"status":\#
+        {"type":"string"},"metadata":{},"last_heartbeat":{"type":"string","description":"RFC 3339 time; 0001-01-01T00:\#
+        00:00Z for an instance without heartbeats"},"tags":{"type":"array","items":{"type":"string"}},"priority":{"typ\#
+        e":"integer"},"weight":{"type":"integer"},"text":{"type":"string"},"ttl_answer":{"type":"integer"},"key":{"typ\#
+        e":"string","description":"The key of the instance in the etcd API"},"source":{"type":"string","description":"\#
+        The API or source that registered the instance; returned only if requested in fields"},"dns":{"type":"boolean"\#
+        ,"description":"Whether the instance resolves"},"dns_reason":{"type":"string","description":"Why the instance \#
+        does not resolve"},"dns_names":{"$ref":"#/components/schemas/Names"}}},"Definition":{"type":"object","descript\#
+        ion":"A service definition. It may contain any additional fields","properties":{"content_hash":{"type":["strin\#
+        g","null"]},"docker_hash":{"type":["string","null"],"description":"Container image reference"},"requirements":\#
+        {"type":["object","null"],"properties":{"cpu":{"type":["number","null"]},"memory":{"type":["number","null"]},"\#
+        network":{"type":["object","null"],"properties":{"soft":{"type":["object","null"],"properties":{"rtt":{"type":\#
+        ["number","null"],"description":"Round-trip time in milliseconds"}}},"hard":{"type":["object","null"],"propert\#
+        ies":{"rtt":{"type":["number","null"],"description":"Round-trip time in milliseconds"}}}}}}}},"example":{"cont\#
+        ent_hash":"Qm1","docker_hash":"team/web@sha256:1f","requirements":{"network":{"soft":{"rtt":20}},"cpu":2}}},"R\#
+        ecord":{"type":"object","description":"A DNS record, with its data in zone file format","additionalProperties"\#
+        :false,"required":["name","type","ttl","data"],"properties":{"name":{"type":"string"},"type":{"type":"string"}\#
+        ,"ttl":{"type":"integer"},"data":{"type":"string"}}},"Answer":{"type":"object","description":"A DNS response w\#
+        ith an explanation","additionalProperties":false,"required":["name","type","rcode","authoritative","truncated"\#
+        ,"source","answers","authority","additional","why"],"properties":{"name":{"type":"string","description":"The q\#
+        ueried name, with a trailing dot"},"type":{"type":"string"},"rcode":{"type":"string","description":"NOERROR, N\#
+        XDOMAIN, REFUSED, SERVFAIL, \u2026"},"authoritative":{"type":"boolean"},"truncated":{"type":"boolean","descrip\#
+        tion":"Whether some records were omitted"},"source":{"enum":["registry","zone","forward","cache","local","none\#
+        "],"description":"Origin of the response: registered instances (registry), a zone file (zone), an upstream ser\#
+        ver (forward), the forwarding cache (cache), a built-in name (local), or none if the query was refused or fail\#
+        ed"},"answers":{"type":"array","items":{"$ref":"#/components/schemas/Record"}},"authority":{"type":"array","it\#
+        ems":{"$ref":"#/components/schemas/Record"}},"additional":{"type":"array","items":{"$ref":"#/components/schema\#
+        s/Record"}},"why":{"type":"array","items":{"$ref":"#/components/schemas/Reason"}}},"example":{"name":"web.skyd\#
+        ns.local.","type":"A","rcode":"NOERROR","authoritative":true,"truncated":false,"source":"registry","answers":[\#
+        {"name":"web.skydns.local.","type":"A","ttl":60,"data":"10.0.0.7"}],"authority":[],"additional":[],"why":[{"wh\#
+        at":"domain","text":"web.skydns.local is in the domain skydns.local, which is served from the registry."},{"wh\#
+        at":"instance","text":"web/i1 matches as an instance of the service; its TTL of 60 s is the time left on its l\#
+        ease.","key":"/skydns/local/skydns/web/i1","id":"i1","service":"web"}]}},"Reason":{"type":"object","descriptio\#
+        n":"One step of the explanation","additionalProperties":false,"required":["what","text"],"properties":{"what":\#
+        {"enum":["domain","name","instance","left_out","record","alias","part","ttl","forward","access","nothing"],"de\#
+        scription":"The topic: the domain or zone (domain), the meaning of the name (name), an included instance (inst\#
+        ance), an omitted instance (left_out), zone file records (record), a CNAME (alias), a subset of a large result\#
+         (part), the TTL (ttl), upstream servers (forward), access rules (access), or why there are no records (nothin\#
+        g)"},"text":{"type":"string","description":"A human-readable explanation"},"key":{"type":"string","description\#
+        ":"Key of the instance concerned"},"id":{"type":"string"},"service":{"type":"string"}}},"Uptime":{"type":"obje\#
+        ct","additionalProperties":false,"required":["UPTIME"],"properties":{"UPTIME":{"type":"object","additionalProp\#
+        erties":false,"required":["healthy","properties"],"properties":{"healthy":{"type":"boolean"},"properties":{"ty\#
+        pe":"object","additionalProperties":false,"required":["uptime","load_1m","load_5m","load_15m","build_version",\#
+        "build_revision","build_date","build_goversion"],"properties":{"uptime":{"type":"string","description":"A dura\#
+        tion such as 1h2m3s"},"load_1m":{"type":"number"},"load_5m":{"type":"number"},"load_15m":{"type":"number"},"bu\#
+        ild_version":{"type":"string"},"build_revision":{"type":"string"},"build_date":{"type":"string"},"build_govers\#
+        ion":{"type":"string","description":"The Swift compiler version"}}}}}}},"Readiness":{"type":"object","addition\#
+        alProperties":false,"required":["ready","reasons"],"properties":{"ready":{"type":"boolean"},"reasons":{"type":\#
+        "array","items":{"type":"string"},"description":"Why the server is not ready"},"degraded":{"type":"array","ite\#
+        ms":{"type":"string"},"description":"Problems that do not affect readiness"}}},"Status":{"type":"object","addi\#
+        tionalProperties":false,"required":["node","version","ready","not_ready","uptime_seconds","revision","facts","\#
+        counts","figures","degraded","warnings"],"properties":{"node":{"type":"string"},"version":{"type":"string"},"r\#
+        eady":{"type":"boolean"},"not_ready":{"type":"array","items":{"type":"string"}},"uptime_seconds":{"type":"inte\#
+        ger"},"revision":{"type":"integer"},"facts":{"type":"object","additionalProperties":{"type":"string"}},"counts\#
+        ":{"type":"object","additionalProperties":{"type":"integer"},"description":"Numbers of services, instances, le\#
+        ases and other entries"},"figures":{"type":"object","additionalProperties":{"type":["number","null"]},"descrip\#
+        tion":"Other metrics, such as queries per second and the number of members"},"degraded":{"type":"array","items\#
+        ":{"type":"object","additionalProperties":false,"required":["what","why"],"properties":{"what":{"type":"string\#
+        "},"why":{"type":"string"}}}},"warnings":{"type":"array","items":{"type":"string"},"description":"Settings tha\#
+        t are risky or have no effect"}}},"Source":{"type":"object","description":"A source that regdns discovers serv\#
+        ices from","additionalProperties":false,"required":["source","place","state","writer","things","registrations"\#
+        ,"entries","complaints","counts"],"properties":{"source":{"type":"string"},"place":{"type":"string"},"state":{\#
+        "enum":["connecting","connected","lost"]},"problem":{"type":"string"},"writer":{"type":"boolean","description"\#
+        :"Whether this node writes the instances of this source to the registry"},"last_list":{"type":"string"},"thing\#
+        s":{"type":"integer","description":"Number of objects in the source, such as files or containers"},"registrati\#
+        ons":{"type":"integer"},"entries":{"type":"integer"},"complaints":{"type":"array","items":{"type":"string"}},"\#
+        counts":{"type":"object","additionalProperties":{"type":"integer"}}}},"URNs":{"type":"object","description":"T\#
+        he URNs of the SSDP devices to register, in the format of RackHD's registry.json","required":["ssdp"],"propert\#
+        ies":{"ssdp":{"type":"object","required":["tags"],"properties":{"tags":{"type":"object","description":"URNs by\#
+         tag; each URN belongs to one tag","propertyNames":{"pattern":"^[^\\x00-\\x20\\x7f]{1,64}$"},"additionalProper\#
+        ties":{"type":"array","items":{"type":"string","pattern":"^[^\\x00-\\x20\\x7f]{1,255}$"}}}}}},"example":{"ssdp\#
+        ":{"tags":{"RackHD":["urn:schemas-upnp-org:service:api:2.0"]}}}},"Member":{"type":"object","additionalProperti\#
+        es":false,"required":["name","address","state","role","version","ready","rtt_ms","since","incarnation","self",\#
+        "metadata"],"properties":{"name":{"type":"string"},"address":{"type":"string"},"state":{"enum":["alive","suspe\#
+        ct","dead","left"]},"role":{"type":"string"},"version":{"type":"string"},"ready":{"type":["boolean","null"]},"\#
+        rtt_ms":{"type":["number","null"]},"since":{"type":"string","description":"RFC 3339 time of the last state cha\#
+        nge"},"incarnation":{"type":"integer"},"self":{"type":"boolean"},"metadata":{"type":"object","additionalProper\#
+        ties":{"type":"string"}},"metadata_hex":{"type":"string"}}},"Sync":{"type":"object","additionalProperties":fal\#
+        se,"required":["phase","origin","context_hash","entries_hash","origins","peers","queues"],"properties":{"phase\#
+        ":{"type":"string"},"origin":{"type":"string"},"context_hash":{"type":"string"},"entries_hash":{"type":"string\#
+        "},"origins":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["origin","head"\#
+        ,"floor","gaps","hash"],"properties":{"origin":{"type":"string"},"head":{"type":"integer"},"floor":{"type":"in\#
+        teger"},"gaps":{"type":"integer"},"hash":{"type":"string"}}}},"peers":{"type":"array","items":{"type":"object"\#
+        ,"additionalProperties":false,"required":["name","agreed"],"properties":{"name":{"type":"string"},"agreed":{"t\#
+        ype":["string","null"]}}}},"queues":{"type":"object","additionalProperties":{"type":"integer"}}}},"Verificatio\#
+        n":{"type":"object","additionalProperties":false,"required":["equal","context_hash","entries_hash","members"],\#
+        "properties":{"equal":{"type":"boolean"},"context_hash":{"type":"string"},"entries_hash":{"type":"string"},"me\#
+        mbers":{"type":"array","items":{"type":"object","additionalProperties":false,"required":["name","verdict"],"pr\#
+        operties":{"name":{"type":"string"},"verdict":{"enum":["equal","behind","diverged","silent"]},"context_hash":{\#
+        "type":"string"},"entries_hash":{"type":"string"}}}}}},"Keys":{"type":"object","additionalProperties":false,"r\#
+        equired":["encrypted","epoch","kept","keys"],"properties":{"encrypted":{"type":"boolean"},"epoch":{"type":"int\#
+        eger","description":"Index of the current key derived from the passphrase"},"kept":{"type":"boolean","descript\#
+        ion":"Whether the keys are persisted across a restart"},"warning":{"type":"string"},"keys":{"type":"array","it\#
+        ems":{"type":"object","additionalProperties":false,"required":["kind","fingerprint","primary"],"properties":{"\#
+        kind":{"enum":["key","passphrase"]},"fingerprint":{"type":"string"},"primary":{"type":"boolean"}}}}}},"GossipK\#
+        ey":{"type":"object","required":["key"],"properties":{"key":{"type":"string","description":"16, 24 or 32 bytes\#
+         in base64","pattern":"^([A-Za-z0-9+/]{22}==|[A-Za-z0-9+/]{32}|[A-Za-z0-9+/]{43}=)$"}},"example":{"key":"MDEyM\#
+        zQ1Njc4OWFiY2RlZg=="}}}}}
         """#
 }

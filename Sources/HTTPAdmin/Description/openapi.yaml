@@ -872,8 +872,8 @@ components:
         tags: {type: [array, 'null'], maxItems: 64, items: {type: [string, 'null']}, description: 'Tags, which can be used in DNS names and as filters'}
         metadata: {description: 'Any JSON value of up to 1,024 bytes'}
         lease:
-          anyOf: [{type: [integer, 'null'], minimum: 0, maximum: 4294967295}, {enum: [never, '']}]
-          description: 'The lease in seconds, like ttl; if both are non-zero they must be equal. never registers a permanent instance and overrides ttl'
+          anyOf: [{type: [integer, 'null'], minimum: 0, maximum: 4294967295}, {enum: [never, '']}, {type: string, pattern: '^(0|([0-9]{1,4}[smh]){1,3})$'}, {type: [object, array, boolean]}]
+          description: 'The lease as seconds or a duration, unless ttl is set. never registers a permanent instance and overrides ttl. Other JSON types are ignored, as in Amalgam8'
         priority: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV priority; 0 selects the server default'}
         weight: {type: [integer, 'null'], minimum: 0, maximum: 65535, description: 'SRV weight; 0 is treated as 100'}
         text: {type: [string, 'null'], maxLength: 1024, description: 'Content of the TXT record'}

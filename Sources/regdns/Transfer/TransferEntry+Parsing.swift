@@ -35,9 +35,10 @@ extension TransferEntry {
             switch instance.member("lease") {
             case nil, .null?, .string("")?, .number("0")?: break
             case .string("never")?: lease = .never
+            case _ where (ttl?.uint32Value ?? 0) > 0: break
             case let value?:
-                guard let seconds = value.uint32Value, [0, seconds].contains(ttl?.uint32Value ?? 0) else {
-                    throw .expected("\"never\" or whole seconds in \"lease\", and no different \"ttl\"")
+                guard let seconds = value.uint32Value else {
+                    throw .expected("\"never\" or whole seconds in \"lease\"")
                 }
                 lease = .seconds(Int64(seconds))
             }

@@ -20,7 +20,7 @@ def map_body(context, body):
 
 @schemathesis.hook
 def before_call(context, case, kwargs):
-    """The schema cannot express that a numeric lease must equal ttl. Unlike map_body, this runs in every phase."""
+    """The schema cannot express that a ttl hides an invalid lease. Unlike map_body, this runs in every phase."""
     body = case.body
-    if isinstance(body, dict) and all(type(body.get(name)) is int and 0 < body[name] < 2**32 for name in ("lease", "ttl")):
-        case.body = {**body, "lease": body["ttl"]}
+    if isinstance(body, dict) and "lease" in body and type(body.get("ttl")) is int and 0 < body["ttl"] < 2**32:
+        case.body = {**body, "ttl": 0}
