@@ -40,6 +40,8 @@ package actor GossipJoiner {
     private var nextRewrite: Milliseconds = 0
     private var nextSave: Milliseconds = 0
     private var saved: [GossipAddress] = []
+    /// Why the last attempt to save the peer list failed, so that a lasting failure is logged once.
+    private var saveFailure: String?
     /// When an address was dialled last.
     private var tried: [GossipAddress: Milliseconds] = [:]
 
@@ -177,9 +179,13 @@ package actor GossipJoiner {
         do {
             try file.write(candidates)
             saved = candidates
+            saveFailure = nil
         } catch {
             let reason = (error as? CocoaError)?.code == .fileWriteOutOfSpace ? "the disk is full" : "\(error)"
-            logger.warning("failed to save the peer list", metadata: ["reason": "\(reason)"])
+            if reason != saveFailure {
+                logger.warning("failed to save the peer list", metadata: ["reason": "\(reason)"])
+            }
+            saveFailure = reason
         }
     }
 
