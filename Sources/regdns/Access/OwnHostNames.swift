@@ -2,6 +2,7 @@ import DNSServer
 import DNSWire
 import FoundationEssentials
 import HTTPServer
+import TextFiles
 
 /// The host names that belong to this server, which the Host check accepts without `--allowed-hosts`.
 enum OwnHostNames {

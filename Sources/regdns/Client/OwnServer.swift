@@ -1,5 +1,6 @@
 import ArgumentParser
 import FoundationEssentials
+import TextFiles
 
 /// The server that a container runs as its first process: where its HTTP port is, whatever its settings are.
 enum OwnServer: Equatable {

@@ -3,6 +3,7 @@ import Glibc
 import HTTPServer
 import JSON
 import RegistryStore
+import TextFiles
 
 /// `regdns define`: says what a service is.
 struct DefineCommand: AsyncParsableCommand {

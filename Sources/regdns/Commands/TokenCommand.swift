@@ -2,6 +2,7 @@ import ArgumentParser
 import Basics
 import Cryptography
 import RegistryStore
+import TextFiles
 import Tokens
 
 /// `regdns token`: issues a JSON Web Token for one namespace, without contacting a server.

@@ -1,5 +1,6 @@
 import JSON
 import RegistryStore
+import TextFiles
 
 /// The configuration of a service as PhysarumSM writes it: what it requires, and how its image is built.
 ///

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import JSON
 import RegistryStore
+import TextFiles
 
 /// The image of a service, as a configuration of PhysarumSM describes it.
 struct ServiceImage: Sendable {

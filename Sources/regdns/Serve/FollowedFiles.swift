@@ -5,6 +5,7 @@ import NIOPosix
 import Persistence
 import ServiceLifecycle
 import Synchronization
+import TextFiles
 
 /// The files that something was read from. They tell when it is to be read again.
 struct FollowedFiles: Sendable {

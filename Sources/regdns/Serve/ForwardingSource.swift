@@ -4,6 +4,7 @@ import NIOCore
 import Persistence
 import ServiceLifecycle
 import Synchronization
+import TextFiles
 
 /// Whom the forwarder asks: the servers of `--forward`, or those that a file in resolv.conf's format names, but never
 /// this server itself. Looked at every two seconds and when told to, since networks change.

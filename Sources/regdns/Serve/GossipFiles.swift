@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Replication
+import TextFiles
 
 /// What a node of the gossip keeps in the data directory.
 struct GossipFiles: Sendable {

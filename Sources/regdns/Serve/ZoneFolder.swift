@@ -2,6 +2,7 @@ import DNSServer
 import DNSWire
 import FoundationEssentials
 import Persistence
+import TextFiles
 
 /// What is in the folder of `--zones`, by the names of its files.
 struct ZoneFolder: Sendable {

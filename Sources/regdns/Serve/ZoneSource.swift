@@ -1,5 +1,6 @@
 import DNSServer
 import DNSWire
+import TextFiles
 
 /// A zone that the settings or a file's name tell of, and its file.
 struct ZoneSource: Hashable, Sendable {

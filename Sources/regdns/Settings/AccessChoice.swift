@@ -1,4 +1,5 @@
 import Cryptography
+import TextFiles
 import Tokens
 
 /// Who requests act for, and how they have to come.

@@ -1,4 +1,5 @@
 import TLS
+import TextFiles
 
 /// The PEM files that settings name for one side of TLS connections.
 struct CertificateFiles: Sendable {

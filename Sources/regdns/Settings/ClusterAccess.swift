@@ -4,6 +4,7 @@ import FoundationEssentials
 import HTTPClient
 import NIOHTTP1
 import TLS
+import TextFiles
 
 /// Where Kubernetes tells a pod of its API server, and gives it a token.
 struct ServiceAccount: Sendable {

@@ -2,6 +2,7 @@ import FoundationEssentials
 import Memberlist
 import Persistence
 import Replication
+import TextFiles
 
 /// The file of gossip keys, written when keys are changed over HTTP.
 struct GossipKeyFile: Hashable, Sendable {

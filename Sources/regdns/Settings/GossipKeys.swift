@@ -1,6 +1,7 @@
 import Memberlist
 import RegistryStore
 import Replication
+import TextFiles
 
 /// The keys of the gossip, read from where the settings say they are.
 struct GossipKeys: Sendable {

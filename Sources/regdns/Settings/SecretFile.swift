@@ -1,3 +1,5 @@
+import TextFiles
+
 /// A file that holds a secret and nothing else, or the variable that holds what the file would.
 struct SecretFile: Sendable {
     /// How errors name it, and what they advise.

@@ -1,3 +1,4 @@
+import TextFiles
 import YAML
 
 /// A settings file: YAML whose keys are the flag names, whole or nested at any of their dashes.

@@ -4,6 +4,7 @@ import Logging
 import Persistence
 import RegistryStore
 import Synchronization
+import TextFiles
 
 /// The folder of `--catalog-files` as a source of registrations: each file has those of one namespace.
 ///

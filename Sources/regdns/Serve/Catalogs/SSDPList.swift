@@ -1,6 +1,7 @@
 import Catalogs
 import RegistryStore
 import Synchronization
+import TextFiles
 
 /// Which URNs count now: those that operators have set for all nodes, else those of this node's file.
 ///
