@@ -37,7 +37,8 @@ def isolated(command, mount_proc):
     unshare = ["unshare", "--net", "--pid", "--fork", "--kill-child"]
     unshare += ["--user", "--map-root-user"] if os.geteuid() else []
     unshare += ["--mount-proc"] if mount_proc else []
-    start = f'PATH=$PATH:/usr/sbin:/sbin ip link set lo up && exec timeout --foreground -s KILL {PAGE_SECONDS} "$@"'
+    loopback = "PATH=$PATH:/usr/sbin:/sbin ip link set lo up multicast on"  # multicast for the SSDP example
+    start = f'{loopback} && exec timeout --foreground -s KILL {PAGE_SECONDS} "$@"'
     return [*unshare, "sh", "-c", start, "sh", *command]
 
 
