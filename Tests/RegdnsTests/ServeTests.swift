@@ -150,7 +150,7 @@ struct ServeTests {
             ["add", "web", "10.0.0.10:80", "--id", "kept", "--lease", "1s", "--keep", "--server", server.http])
         _ = try await watch.line(beginning: #"{"event":"registered""#)
         #expect(try await server.run("delete", "web/kept").status == 0)
-        _ = try await keeper.error(containing: "registering it again")
+        _ = try await keeper.error(containing: "the registration was lost; registering again")
         // Longer than the lease: another registration, made after this one, has come and gone by its own lease.
         _ = try await server.run("add", "clock", "10.0.0.11:80", "--id", "clock", "--lease", "2s")
         #expect(try await watch.line(beginning: #"{"event":"expired""#).contains(#""id":"clock""#))
