@@ -85,7 +85,8 @@ final class SSDPPorts: Sendable {
             return true
         } catch {
             let address = place.address.ipAddress ?? ""
-            let reason = "failed to listen for SSDP on \(place.name) at \(address): \(error); retrying"
+            let cause = error is NIOMulticastNotSupportedError ? "the interface does not support multicast" : "\(error)"
+            let reason = "failed to listen for SSDP on \(place.name) at \(address): \(cause); retrying"
             state.withLock { $0.failures[number] = (($0.failures[number]?.count ?? 0) + 1, reason) }
             return false
         }
