@@ -31,13 +31,14 @@ struct ExternalStoreTests {
         "It keeps a node from being ready until it was read, and is a degradation while it is away later",
         arguments: [
             (
-                ExternalStoreStatus(phase: "connecting", endpoint: "s:1", hasContent: false), "store: connecting s:1",
+                ExternalStoreStatus(phase: "connecting", endpoint: "s:1", hasContent: false),
+                "store: not loaded yet from s:1",
                 nil
             ),
             (
                 ExternalStoreStatus(
                     phase: "waiting", endpoint: "s:1", hasContent: false, staleSeconds: 3, problem: "no"),
-                "store: waiting s:1: no", nil
+                "store: not loaded yet from s:1: no", nil
             ),
             (ExternalStoreStatus(phase: "watching", endpoint: "s:1", hasContent: true), nil, nil),
             (

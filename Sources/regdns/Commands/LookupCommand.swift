@@ -100,7 +100,8 @@ struct LookupCommand: AsyncParsableCommand {
         case RCODE.refused.name:
             (why, remedy) = ("the query was refused (REFUSED)", "check the server's --forward and --allow-recursion")
         default:
-            (why, remedy) = ("the server responded with \(rcode)", "add --explain, or check the server's log")
+            why = "the server responded with \(rcode)"
+            remedy = explain ? "check the server's log" : "add --explain, or check the server's log"
         }
         throw UserError(.refused, what: "\(question.name) \(question.type)", why: why, remedy: remedy)
     }

@@ -63,7 +63,7 @@ struct ExternalStoreService: Service, ServerPart {
     var notReady: String? {
         let status = store.status
         if status.hasContent { return nil }
-        return "store: \(status.phase) \(status.endpoint)" + (status.problem.map { ": \($0)" } ?? "")
+        return "store: not loaded yet from \(status.endpoint)" + (status.problem.map { ": \($0)" } ?? "")
     }
 
     /// Reads the files of TLS again, for the connections that come.
