@@ -105,7 +105,7 @@ struct CheckTests {
         let answer = await bench.ask(.put, target, body)
         #expect(answer.status == (isTaken ? .ok : .badRequest), "\(answer.text)")
         #expect(answer.text.contains("--store etcd") != isTaken)
-        #expect(answer.text.contains("HTTP, TCP or GRPC checks") != isTaken)
+        #expect(answer.text.contains("HTTP, TCP or GRPC check") != isTaken)
     }
 
     @Test("An agent says how its services are: one by its id, all of a name as a list")
@@ -160,7 +160,7 @@ struct CheckTests {
             (#"{"Name":"c","Args":["rm"]}"#, "Args"), (#"{"Name":"c","script":"x","interval":"1s"}"#, "Script"),
             (#"{"Name":"c","HTTP":"http://h/"}"#, "Interval"),
             (#"{"Name":"c","TTL":"soon"}"#, "TTL: expected a duration"),
-            (#"{"Name":"c","TTL":"1s","Status":"well"}"#, "none of passing, warning, critical"),
+            (#"{"Name":"c","TTL":"1s","Status":"well"}"#, "not one of passing, warning, critical"),
             (#"{"Name":"c","TTL":"1s","ServiceID":"none"}"#, "Unknown service ID"), ("[]", "decode"),
         ])
     func refused(body: String, reason: String) async throws {

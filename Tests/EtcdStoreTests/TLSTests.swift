@@ -130,17 +130,18 @@ struct TLSTests {
         try await expectProblem("its certificate is not trusted", at: endpoint, try .reading(stranger))
         // A member reads its certificate for every connection.
         _ = try await tls.authority.issue("server", names: "DNS:other.test,IP:127.0.0.2")
-        let names = "but for common_name=server, alternative_names=other.test,127.0.0.2"
-        try await expectProblem("its certificate is not for 127.0.0.1, \(names)", at: endpoint, tls.client)
+        let names = "it is valid for common_name=server, alternative_names=other.test,127.0.0.2"
+        try await expectProblem("its certificate is not valid for 127.0.0.1; \(names)", at: endpoint, tls.client)
         _ = try await tls.authority.issue("server", names: "IP:127.0.0.1", days: -1)
-        try await expectProblem("its certificate ended at 20", at: endpoint, tls.client)
+        try await expectProblem("its certificate expired at 20", at: endpoint, tls.client)
         endpoint.isSecure = false
         try await expectProblem(
-            "closed by the server before it spoke HTTP/2; does it want TLS?", at: endpoint, tls.client)
+            "closed by the server before the HTTP/2 handshake; does it require TLS?", at: endpoint, tls.client)
         let plain = try await EtcdCluster(1)
         endpoint = plain.members[0].endpoint
         endpoint.isSecure = true
-        try await expectProblem("the server cut the TLS handshake off; does it speak TLS?", at: endpoint, tls.client)
+        try await expectProblem(
+            "the server closed the connection during the TLS handshake; does it use TLS?", at: endpoint, tls.client)
     }
 
     @Test("members that demand a certificate which we have not, or which they do not trust")
@@ -149,11 +150,11 @@ struct TLSTests {
         let cluster = try await EtcdCluster(1, tls: tls)
         let endpoint = cluster.members[0].endpoint
         try await expectProblem(
-            "the server demands a client certificate, and we have none", at: endpoint, try .reading(tls.authority))
+            "the server requires a client certificate", at: endpoint, try .reading(tls.authority))
         let stranger = try await TestAuthority("Stranger")
         let identity = try await stranger.issue("root", names: "DNS:root")
         try await expectProblem(
-            "the server does not take our client certificate", at: endpoint, try .reading(tls.authority, identity))
+            "the server rejected our client certificate", at: endpoint, try .reading(tls.authority, identity))
     }
 
     @Test("a member that is not trusted is passed over for one that is")
@@ -210,7 +211,7 @@ struct TLSTests {
         let cluster = try await EtcdCluster(1, tls: tls)
         cluster.members[0].pause()
         let before = ContinuousClock.now
-        let problem = "no TLS and HTTP/2 from the server within 2.0 seconds"
+        let problem = "the TLS and HTTP/2 handshake timed out after 2.0 seconds"
         try await expectProblem(problem, at: cluster.members[0].endpoint, tls.client)
         #expect(ContinuousClock.now - before < .seconds(20))
         cluster.members[0].resume()

@@ -117,7 +117,7 @@ struct WideKeyspaceTests {
                 #expect(refused.status >= 500, "\(refused.text)")
             }
             let refused = try await proxy.http(.put, "/v2/keys/services/a", "value=1")
-            #expect(refused.status == 507 && refused.text.contains("keys beside /skydns/: too many"))
+            #expect(refused.status == 507 && refused.text.contains("too many keys outside /skydns/"))
             #expect(try await probe.range("/services").kvs.isEmpty)
             #expect(try await proxy.http(.put, "/v2/keys/skydns/local/skydns/x", "value=1").status == 201)
             let counts = try #require(proxy.handler.counters.wide)

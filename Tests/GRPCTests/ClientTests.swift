@@ -224,8 +224,8 @@ struct ClientTests {
 
     @Test(
         arguments: [
-            ([], false, "http", "no HTTP/2 from the server within 0.2 seconds"),
-            ([], false, "https", "no TLS and HTTP/2 from the server within 0.2 seconds"),
+            ([], false, "http", "the HTTP/2 handshake timed out after 0.2 seconds"),
+            ([], false, "https", "the TLS and HTTP/2 handshake timed out after 0.2 seconds"),
             ([], true, "http", "closed by the server before the HTTP/2 handshake; does it require TLS?"),
             ([], true, "https", "closed by the server before the HTTP/2 handshake"),
             (Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8), false, "http", "the server does not support HTTP/2"),

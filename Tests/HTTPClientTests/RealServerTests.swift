@@ -82,10 +82,10 @@ struct RealServerTests {
         let wrong = HTTPOrigin(host: "127.0.0.1", port: plainPort(plain), isSecure: true)
         let closed = HTTPOrigin(host: "127.0.0.1", port: try await FreePorts.take(1)[0])
         let cases: [(HTTPAgent, String)] = [
-            (HTTPAgent(secure, tls: tls), "its certificate is not for 127.0.0.1"),
+            (HTTPAgent(secure, tls: tls), "its certificate is not valid for 127.0.0.1"),
             (HTTPAgent(secure, tls: try ClientTLS(TLSParts(), protocols: [])), "not trusted"),
-            (HTTPAgent(secure), "TLS, which is not set up"), (HTTPAgent(wrong, tls: tls), "no TLS"),
-            (HTTPAgent(closed), "refused the connection"), (HTTPAgent(HTTPOrigin(socket: "/none")), "no socket there"),
+            (HTTPAgent(secure), "TLS, which is not configured"), (HTTPAgent(wrong, tls: tls), "does not use TLS"),
+            (HTTPAgent(closed), "refused the connection"), (HTTPAgent(HTTPOrigin(socket: "/none")), "no such socket"),
             (HTTPAgent(HTTPOrigin(host: "no.such.host.invalid", port: 80)), "cannot be resolved"),
         ]
         for (agent, why) in cases {

@@ -109,7 +109,7 @@ struct ClusterTests {
         #expect(try await nodes[1].ask(.POST, "leave").status == 409)
         let refused = try await nodes[1].ask(.POST, "force-leave/n1")
         #expect(refused.status == 409)
-        #expect(String(decoding: refused.body, as: UTF8.self).contains("POST /api/v1/cluster/join brings it back"))
+        #expect(String(decoding: refused.body, as: UTF8.self).contains("rejoin with POST /api/v1/cluster/join"))
         #expect(try await nodes[1].server.run("add", "web", "10.0.0.7:80").status == 0)
         #expect(try await nodes[1].server.run("lookup", "web.skydns.local").output == "10.0.0.7\n")
     }

@@ -110,7 +110,7 @@ struct ClockWatchTests {
         try registry.apply([put(1)])
         registry.setFence(WriteFence(offsetMilliseconds: -90_000))
         let expected = RegistryError.unavailable(
-            reason: "this node's clock is 90 s ahead of the cluster's; writes are refused until it is set right",
+            reason: "this node's clock is 90 s ahead of the cluster's; writes are refused until it is corrected",
             retryAfterSeconds: 5)
         #expect(throws: expected) { try registry.apply([put(2)]) }
         #expect(throws: expected) { try registry.apply([.delete(namespace: .default, key: key)]) }

@@ -88,12 +88,12 @@ struct HandshakeTests {
         try expired.move()
         #expect(expired.client.end.faults.count == 1)
         #expect(expired.client.end.faults[0].hasPrefix("its certificate expired at 20"))
-        #expect(expired.server.end.faults == ["the client says that our certificate is not valid now"])
+        #expect(expired.server.end.faults == ["the client rejected our certificate as expired or not yet valid"])
         let strange = try TLSPair(
             ClientTLS(files.parts(nil, trusting: files.stranger), protocols: []), files.serverTLS())
         try strange.move()
-        #expect(strange.client.end.faults[0].hasPrefix("its certificate is not trusted: not issued by an authority"))
-        #expect(strange.server.end.faults == ["the client does not know the authority of our certificate"])
+        #expect(strange.client.end.faults[0].hasPrefix("its certificate is not trusted: it was not issued by a CA"))
+        #expect(strange.server.end.faults == ["the client does not trust the CA of our certificate"])
     }
 
     @Test("an intermediate CA is a trust anchor on both sides, and its siblings are not")
@@ -136,16 +136,19 @@ struct HandshakeTests {
                 case (_, .none), (.none, .optional), (.good, _): nil
                 case (.none, .required):
                     (
-                        "the server demands a client certificate, and we have none",
+                        "the server requires a client certificate",
                         "the client did not present the required certificate"
                     )
                 case (.strange, _):
                     (
-                        "the server does not know the authority of our client certificate",
+                        "the server does not trust the CA of our client certificate",
                         "its certificate is not trusted: "
                     )
                 case (.expired, _):
-                    ("the server says that our client certificate is not valid now", "its certificate expired at 20")
+                    (
+                        "the server rejected our client certificate as expired or not yet valid",
+                        "its certificate expired at 20"
+                    )
                 }
             #expect(pair.client.end.faults == (fault.map { [$0.client] } ?? []), "\(shown)")
             #expect(pair.server.end.faults.count == (fault == nil ? 0 : 1), "\(shown)")
@@ -164,13 +167,13 @@ struct HandshakeTests {
             let pair = try TLSPair(nil, files.serverTLS())
             pair.client.channel.writeAndFlush(ByteBuffer(string: text), promise: nil)
             try pair.move()
-            #expect(pair.server.end.faults == ["what the client sends is no TLS"], "\(text)")
+            #expect(pair.server.end.faults == ["the client does not use TLS"], "\(text)")
             #expect(!pair.server.channel.isActive)
         }
         let pair = try TLSPair(files.clientTLS(), nil)
         pair.server.channel.writeAndFlush(ByteBuffer(string: "HTTP/1.1 400 Bad Request\r\n\r\n"), promise: nil)
         try pair.move()
-        #expect(pair.client.end.faults == ["what the server sends is no TLS"])
+        #expect(pair.client.end.faults == ["the server does not use TLS"])
     }
 
     @Test("a connection that is reset within the handshake is told as one that is cut, once")

@@ -21,7 +21,8 @@ struct StreamTests {
             one.channel.close(promise: nil)
             if isCut {
                 other.channel.pipeline.fireChannelInactive()
-                #expect(other.end.faults == ["cut off by the \(clientCloses ? "client" : "server")"])
+                let side = clientCloses ? "client" : "server"
+                #expect(other.end.faults == ["the \(side) closed the connection without a TLS close_notify"])
                 continue
             }
             try pair.move()
@@ -93,7 +94,7 @@ struct StreamTests {
         let client = try await files.clientTLS().connect(to: listener.port) { Collector(text) }
         client.writeAndFlush(ByteBuffer(string: "cut"), promise: nil)
         let fault = await #expect(throws: TLSFault.self) { try await text.futureResult.get() }
-        #expect(fault?.description == "cut off by the server")
+        #expect(fault?.description == "the server closed the connection without a TLS close_notify")
         try await client.closeFuture.get()
         try await listener.channel.close()
     }

@@ -204,7 +204,7 @@ def play_trouble():
     engine.stop()
     os.unlink(engine.place)
     check("an engine that goes is told of", until(lambda: server.source()["state"], "lost") == "lost", server.source())
-    problem = until(lambda: "has no socket there" in server.source()["problem"], True)
+    problem = until(lambda: "no such socket" in server.source()["problem"], True)
     check("and why", problem, server.source())
     check("its containers stay", services(server) == ["mail", "web"], services(server))
     engine.drop("a1")
