@@ -17,7 +17,8 @@ import pages  # noqa: E402
 import shell  # noqa: E402
 
 ROOT = Path(__file__).resolve().parents[2]
-PARALLEL_PAGES = 6
+# A debug build needs most of a CPU second to start a server, so more would only slow each page down.
+PARALLEL_PAGES = 4
 
 
 def runnable_pages():
