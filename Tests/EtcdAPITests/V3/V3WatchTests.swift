@@ -18,6 +18,16 @@ struct V3WatchTests {
         return (door, WatchClient(door.v3, on: loop))
     }
 
+    @Test("A write just before the first watch is admitted does not leave the hub behind")
+    func writeBeforeFirstWatch() throws {
+        let fixture = try V3Door()
+        let hub = fixture.v3.watch.hub(on: EmbeddedEventLoop())
+        hub.catchUp()
+        try fixture.put("a", "1")
+        #expect(hub.admit())
+        #expect(hub.position == fixture.v3.context.registry.revision)
+    }
+
     @Test("Created, then each revision in one response, then cancelled")
     func live() throws {
         let (door, client) = try setUp()

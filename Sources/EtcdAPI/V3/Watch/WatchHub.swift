@@ -45,6 +45,8 @@ final class WatchHub {
         }
         watchers += 1
         need.set(true)
+        // Writes did not wake the hub while it had no watches, so one may have arrived since the last `catchUp`.
+        if watchers == 1 { catchUp() }
         context.metrics.count { $0.watchers += 1 }
         return true
     }
