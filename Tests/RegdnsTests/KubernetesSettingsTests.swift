@@ -56,6 +56,14 @@ struct KubernetesSettingsTests {
         #expect(plain.scope != other.scope)
     }
 
+    @Test(
+        "A token sent over plain HTTP causes a warning unless the server is on loopback",
+        arguments: [("localhost", 0), ("127.0.0.2", 0), ("[::1]", 0), ("localhost.example", 1), ("127.example", 1)])
+    func unencryptedToken(host: String, warnings: Int) throws {
+        let found = try #require(try choice([:], ["A8_K8S_URL": "http://\(host):8080", "A8_K8S_TOKEN": "secret"]))
+        #expect(found.access.warnings.count == warnings)
+    }
+
     @Test("A pod finds its server by itself, and reads its token whenever it needs it")
     func inCluster() async throws {
         let authority = try await TestAuthority()

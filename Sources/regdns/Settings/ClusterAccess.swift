@@ -240,6 +240,6 @@ struct ClusterAccess: Sendable {
 extension HTTPOrigin {
     /// Whether nothing that is sent there leaves this machine, as far as its name says.
     fileprivate var isOfThisMachine: Bool {
-        authority.hasPrefix("127.") || authority.hasPrefix("localhost") || authority.hasPrefix("[::1]")
+        SocketEndpoint.parse(authority, defaultPort: 80)?.isLoopback ?? false
     }
 }
