@@ -21,8 +21,6 @@ package struct ViewConfiguration: Sendable {
     package var ndots: Int = 2
     /// Answers begin with another of their records each time.
     package var roundRobin = true
-    /// Answers of `stub.dns.<domain>` servers.
-    package var stubZones = false
     /// Where there are Consul's names as well; one of the default namespace's domains.
     package var consul: ConsulDomain? {
         didSet { if let consul, !tenant.domains.contains(consul.name) { tenant.otherDomains.append(consul.name) } }

@@ -67,7 +67,6 @@ extension ViewConfiguration {
         local = settings.local
         ndots = settings.ndots
         roundRobin = settings.roundRobin
-        stubZones = settings.stubZones
         forwards = settings.forward != .off
     }
 }
