@@ -75,7 +75,7 @@ struct CommandLineTests {
             (["add", "web"], "regdns: command line: Missing expected argument '<ENDPOINT>'"),
             (
                 ["add", "web", "10.0.0.1", "--lease", "soon"],
-                "regdns: --lease: 'soon' is not a duration in whole seconds"
+                "regdns: --lease: 'soon' is not a valid lease"
             ),
             (["add", "web", "10.0.0.1", "--metadata", "{"], "regdns: --metadata: '{' is not valid JSON"),
             (

@@ -24,6 +24,13 @@ struct OperatorTextTests {
         ).lines(now: Self.now)
     }
 
+    @Test("Suggested commands repeat --namespace")
+    func namespaceInSuggestions() {
+        let notes = RegistrationNotes(
+            service: "web", id: "one", endpoint: "10.0.0.1:80", leaseSeconds: nil, namespace: "shop")
+        #expect(notes.lines().last?.hasSuffix("remove it with 'regdns delete web/one --namespace shop'") == true)
+    }
+
     @Test("Until when a registration is there, and how it stays")
     func life() {
         let remedy = "); use --keep to renew it, or --lease never to make it permanent"

@@ -84,7 +84,9 @@ package struct CheckQuestion: Sendable {
     ///   - isFromHere: whether the registrant is on this machine, which also allows loopback and host names.
     func check(isAt address: String, isFromHere: Bool) throws(APIError) {
         guard let host else {
-            throw APIError(.badRequest, "Invalid check", detail: "expected a URL or host:port to probe")
+            throw APIError(
+                .badRequest, "Invalid check",
+                detail: "expected an http:// or https:// URL in HTTP, or host:port in TCP or GRPC")
         }
         let own = ServiceHost(text: address.lowercased())
         let isAllowed =

@@ -9,7 +9,7 @@ struct BackupAPI: Sendable {
     static let restorePath = "/api/v1/restore"
     static let restoreBodyLimit = RestoreOperation.bodyLimit
     private static let chunkSize = 64 << 10
-    private static let backupFailure = "Failed to create the backup"
+    private static let backupFailure = "Failed to read the registry"
     private static let restoreFailure = "Failed to restore"
 
     /// Provides the store and the other APIs.

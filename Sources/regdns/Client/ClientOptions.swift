@@ -44,7 +44,7 @@ struct ClientOptions: ParsableArguments {
     var key: String?
 
     @Option(
-        help: ArgumentHelp("Output format (default: table on a terminal, otherwise json).", valueName: "table|json"))
+        help: ArgumentHelp("Output format (default: table on a terminal, otherwise json).", valueName: "FORMAT"))
     var output: OutputFormat?
 
     var format: OutputFormat { output ?? .forThisTerminal }

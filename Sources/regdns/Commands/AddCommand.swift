@@ -85,7 +85,7 @@ struct AddCommand: AsyncParsableCommand {
             hasText: text?.isEmpty == false,
             isOutOfService: status?.uppercased() == "OUT_OF_SERVICE", isKept: keep,
             askedSeconds: lease.flatMap(DurationText.parse)?.components.seconds,
-            leaseSeconds: made.lease?.components.seconds)
+            leaseSeconds: made.lease?.components.seconds, namespace: client.namespace)
     }
 
     /// What the command line asks to register.
@@ -99,8 +99,8 @@ struct AddCommand: AsyncParsableCommand {
                 duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
             else {
                 throw UserError(
-                    what: "--lease", why: "\(PlainText.quoted(lease)) is not a duration in whole seconds",
-                    remedy: "use a value such as 30s or 1m30s, or 'never'")
+                    what: "--lease", why: "\(PlainText.quoted(lease)) is not a valid lease",
+                    remedy: "use whole seconds, minutes or hours, such as 30s or 1h30m, or 'never'")
             }
             instance.lease = .time(duration)
         }

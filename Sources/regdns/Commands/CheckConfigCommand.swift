@@ -18,7 +18,7 @@ struct CheckConfigCommand: AsyncParsableCommand {
 
     @OptionGroup var options: SettingOptions
 
-    @Option(help: ArgumentHelp("Output format.", valueName: "table|json"))
+    @Option(help: ArgumentHelp("Output format.", valueName: "FORMAT"))
     var output: OutputFormat?
 
     @Flag(help: "Print a commented configuration file and exit.")

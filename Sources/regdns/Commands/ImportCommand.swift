@@ -71,7 +71,7 @@ struct ImportCommand: AsyncParsableCommand {
             try await work.run(&lines) { octets in
                 count += 1
                 let share = size > 0 ? ", \(min(100, octets * 100 / size))%" : ""
-                progress.show(always: count == 1, "importing: \(count) lines\(share)")
+                progress.show(always: count == 1, "importing: line \(count)\(share)")
             }
         } catch {
             failure = error
@@ -135,7 +135,7 @@ struct ImportCommand: AsyncParsableCommand {
             duration >= .seconds(1), duration.components.seconds <= Int64(UInt32.max)
         else {
             throw UserError(
-                what: "--lease", why: "\(PlainText.quoted(lease)) is not a duration in whole seconds",
+                what: "--lease", why: "\(PlainText.quoted(lease)) is not a valid lease",
                 remedy: "use a value such as 30s or 1m30s, or never")
         }
         return .seconds(duration.components.seconds)

@@ -96,7 +96,8 @@ struct LookupCommand: AsyncParsableCommand {
         case RCODE.noError.name:
             (why, remedy) = ("the name exists but has no records of this type", "try another record type")
         case RCODE.nxDomain.name:
-            (why, remedy) = ("the name does not exist (NXDOMAIN)", "run 'regdns list' to see what is registered")
+            why = "the name does not exist (NXDOMAIN)"
+            remedy = explain ? "run 'regdns list' to see what is registered" : "add --explain to see why"
         case RCODE.refused.name:
             (why, remedy) = ("the query was refused (REFUSED)", "check the server's --forward and --allow-recursion")
         default:

@@ -82,7 +82,9 @@ struct ListCommand: AsyncParsableCommand {
             ServiceReport.print(ServiceReport.services(of: all), client.format)
         }
         if all.isEmpty, client.format == .table {
-            StandardStreams.complain("regdns: no services are registered; add one with 'regdns add SERVICE HOST:PORT'")
+            let scope = client.namespace.map { "namespace \(PlainText.quoted($0))" } ?? "this namespace"
+            StandardStreams.complain(
+                "regdns: no services are registered in \(scope); add one with 'regdns add SERVICE HOST:PORT'")
         }
     }
 }

@@ -22,11 +22,14 @@ struct RegistrationNotes: Sendable {
     var askedSeconds: Int64?
     /// The lease that the server gave, in seconds; nil when it has none.
     let leaseSeconds: Int64?
+    /// The value of `--namespace`. Suggested commands repeat it, or they would act on the default namespace.
+    var namespace: String?
 
     /// One line each, for standard error.
     func lines(now: Date = .now) -> [String] { [inTheDNS, life(now)].compactMap { $0?.description } }
 
     private var what: String { "\(service)/\(id)" }
+    private var scope: String { namespace.map { " --namespace \($0)" } ?? "" }
 
     /// Why the DNS has no address of it, or has it elsewhere; nil when it is where one expects it.
     private var inTheDNS: UserError? {
@@ -38,13 +41,14 @@ struct RegistrationNotes: Sendable {
             }
             guard let name = names.first else { return nil }
             return UserError(
-                what: what, why: "resolves as \(name)", remedy: "run 'regdns get \(service)' to see all its names")
+                what: what, why: "resolves as \(name)",
+                remedy: "run 'regdns get \(service)\(scope)' to see all its names")
         }
         let answer = hasText ? "has only a TXT record" : "does not resolve in DNS"
         return UserError(
             what: what,
             why: "\(answer), because \(PlainText.quoted(endpoint, limit: 128)) contains no address: \(reason)",
-            remedy: "run 'regdns delete \(what)' and register a HOST:PORT such as 10.0.0.8:8000")
+            remedy: "run 'regdns delete \(what)\(scope)' and register a HOST:PORT such as 10.0.0.8:8000")
     }
 
     private func life(_ now: Date) -> UserError {
@@ -55,7 +59,7 @@ struct RegistrationNotes: Sendable {
         guard let leaseSeconds, !isOutOfService else {
             return UserError(
                 what: what, why: isOutOfService ? "does not expire while it is out of service" : "does not expire",
-                remedy: "remove it with 'regdns delete \(what)'")
+                remedy: "remove it with 'regdns delete \(what)\(scope)'")
         }
         let lease = DurationText.format(.seconds(leaseSeconds))
         let asked = askedSeconds.flatMap { seconds in

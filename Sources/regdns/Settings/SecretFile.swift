@@ -26,7 +26,7 @@ struct SecretFile: Sendable {
     init(place: String, path: String) {
         self.path = path
         self.place = "\(place) \(path)"
-        remedy = Self.keyRemedy
+        remedy = "specify a file that contains only the secret"
         secret = nil
     }
 
