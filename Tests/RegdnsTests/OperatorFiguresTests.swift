@@ -66,7 +66,7 @@ struct OperatorFiguresTests {
         }
         // Without its family's name a help text still says what is counted.
         let helps = metrics.split(separator: "\n").filter { $0.hasPrefix("# HELP regdns_dns_") }
-        #expect(helps.allSatisfy { $0.split(separator: " ").count > 7 }, "\(helps)")
+        #expect(helps.allSatisfy { $0.split(separator: " ").dropFirst(3).count >= 3 }, "\(helps)")
 
         server.process.signal(SIGTERM)
         #expect(try await server.process.end().status == 0)

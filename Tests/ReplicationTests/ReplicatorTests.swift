@@ -101,7 +101,7 @@ struct ReplicatorTests {
         #expect(net[waiting].replicator.notReady != nil)
         try net.run(milliseconds: 200)
         #expect(net[waiting].replicator.phase == .ready)
-        #expect(net[bound].replicator.notReady?.contains("0 of 1 other nodes") == true)
+        #expect(net[bound].replicator.notReady?.contains("0 of 1 required peers") == true)
     }
 
     @Test("A new node is ready once it has what two others have")
@@ -283,7 +283,7 @@ struct ReplicatorTests {
         net.set(2, isUp: false)
         net.set(0, isUp: true)
         try net.run(milliseconds: 30_000)
-        #expect(net[0].replicator.notReady?.contains("1 of 2 other nodes") == true)
+        #expect(net[0].replicator.notReady?.contains("1 of 2 required peers") == true)
         net.set(2, isUp: true)
         #expect(try net.run(atMost: 5_000) { net[0].replicator.phase == .ready } != nil)
     }
