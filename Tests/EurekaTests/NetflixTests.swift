@@ -64,20 +64,21 @@ struct NetflixTests {
     @Test(
         "what is wrong with a registration is said",
         arguments: [
-            ("{}", "instance: it is missing"), (#"{"instance":1}"#, "instance: it is missing"), ("{", "body at byte 1"),
-            ("<a/>", "instance: it is missing"), ("<instance>", "body at byte 10: <instance> is not closed"),
+            ("{}", "instance: missing or not an object"), (#"{"instance":1}"#, "instance: missing or not an object"),
+            ("{", "body at byte 1"),
+            ("<a/>", "instance: missing or not an object"), ("<instance>", "body at byte 10: <instance> is not closed"),
             ("<!DOCTYPE a><instance/>", "document type declarations"),
-            (#"{"instance":{"ipAddr":"1"}}"#, "hostName: it is missing"),
+            (#"{"instance":{"ipAddr":"1"}}"#, "hostName: missing or empty"),
             (
                 #"{"instance":{"hostName":"h","ipAddr":"1","app":"other"}}"#,
                 "does not match the application in the path,"
             ),
-            (#"{"instance":{"hostName":{},"ipAddr":"1"}}"#, "hostName: expected a text, got {}"),
-            (#"{"instance":{"hostName":"h","ipAddr":"1","port":{"$":70000}}}"#, "port.$: expected a whole number"),
+            (#"{"instance":{"hostName":{},"ipAddr":"1"}}"#, "hostName: expected a string, got {}"),
+            (#"{"instance":{"hostName":"h","ipAddr":"1","port":{"$":70000}}}"#, "port.$: expected an integer"),
             (#"{"instance":{"hostName":"h","ipAddr":"1","port":{"@enabled":"si"}}}"#, "port.@enabled: expected true"),
-            (#"{"instance":{"hostName":"h","ipAddr":"1","countryId":"x"}}"#, "countryId: expected a whole number"),
+            (#"{"instance":{"hostName":"h","ipAddr":"1","countryId":"x"}}"#, "countryId: expected an integer"),
             (#"{"instance":{"hostName":"h","ipAddr":"1","metadata":[1]}}"#, "metadata: expected an object"),
-            (#"{"instance":{"hostName":"h","ipAddr":"1","dataCenterInfo":{"name":"Foo"}}}"#, "\"Foo\" is no data"),
+            (#"{"instance":{"hostName":"h","ipAddr":"1","dataCenterInfo":{"name":"Foo"}}}"#, "data center \"Foo\""),
         ])
     func refusals(body: String, reason: String) async throws {
         let bench = try EurekaBench()
