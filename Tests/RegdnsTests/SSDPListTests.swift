@@ -83,7 +83,7 @@ struct SSDPListTests {
         let file = try place.write("registry.json", "{}")
         let ended = try await RegdnsProcess.run([
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "off", "--catalog-ssdp", "none0",
-            "--catalog-ssdp-urns", file,
+            "--catalog-ssdp-urns", file, "--forward", "off",
         ])
         #expect(ended.status == 2)
         #expect(ended.errors.contains("regdns: --catalog-ssdp-urns \(file): is missing \"ssdp\""), "\(ended.errors)")

@@ -191,7 +191,7 @@ struct ServeTests {
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.7\n")
         _ = try folder.write("example.zone", zone("192.0.2.8"))
         server.process.signal(SIGHUP)
-        _ = try await server.process.error(containing: "zones read")
+        _ = try await server.process.error(containing: "zones reloaded")
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.8\n")
         _ = try folder.write("example.zone", zone("192.0.2"))
         server.process.signal(SIGHUP)
