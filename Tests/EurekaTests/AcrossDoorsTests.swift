@@ -80,7 +80,7 @@ struct AcrossDoorsTests {
         #expect(await bench.ask(.put, "/eureka/apps/EAST/\(id)").status == .ok)
         let refused = await bench.ask(.put, "/eureka/apps/EAST/\(id)/status?value=DOWN")
         #expect(refused.status == .conflict)
-        #expect(refused.text.contains("an etcd door wrote this entry"))
+        #expect(refused.text.contains("written through the etcd API"))
         #expect(await bench.ask(.delete, "/eureka/apps/EAST/\(id)").status == .ok)
         #expect(bench.registry.instances(namespace: .default).isEmpty)
     }

@@ -44,8 +44,8 @@ struct ApplicationListTests {
     @Test(
         "What is no list of applications is refused with a reason",
         arguments: [
-            ("", "returned invalid JSON"), ("{", "returned invalid JSON"), ("[]", "answers with something else"),
-            (#"{"applications":[]}"#, "answers with something else"), ("<a/>", "answers with something else"),
+            ("", "returned invalid JSON"), ("{", "returned invalid JSON"), ("[]", "did not return a Eureka"),
+            (#"{"applications":[]}"#, "did not return a Eureka"), ("<a/>", "did not return a Eureka"),
             ("<applications>", "returned invalid XML"),
         ])
     func faults(text: String, reason: String) {
@@ -61,7 +61,7 @@ struct ApplicationListTests {
         let instances = try ApplicationList(parsing: Array(text.utf8)).instances
         #expect(instances.map { $0.registration != nil } == [true, false, false])
         #expect(instances[1].problem == nil)
-        #expect(instances[2].problem == "WEB/3 is left out: ipAddr: missing or empty")
+        #expect(instances[2].problem == "skipped WEB/3: ipAddr: missing or empty")
         #expect(ApplicationList.hash(of: instances) == "UP_3_")
     }
 

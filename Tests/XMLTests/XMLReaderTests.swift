@@ -30,15 +30,15 @@ struct XMLReaderTests {
             ("", 0, "the document has no root element"), ("  <!-- -->", 10, "the document has no root element"),
             ("<a>", 3, "<a> is not closed"), ("<a", 2, "<a is missing its \">\""),
             ("<a b", 4, "the attribute b has no value"),
-            ("<a></b>", 3, "</b> ends no element"), ("</a>", 0, "</a> ends no element"),
-            ("<a/><b/>", 4, "a second element"), ("<a/>x", 4, "text outside"), ("x<a/>", 0, "text outside"),
-            ("<a b=1/>", 5, "the value of b is not quoted"), ("<a b='1/>", 9, "the value of b has no end"),
+            ("<a></b>", 3, "</b> has no matching start tag"), ("</a>", 0, "</a> has no matching start tag"),
+            ("<a/><b/>", 4, "more than one root element"), ("<a/>x", 4, "text outside"), ("x<a/>", 0, "text outside"),
+            ("<a b=1/>", 5, "the value of b is not quoted"), ("<a b='1/>", 9, "the value of b has no closing quote"),
             ("<a b='1'c='2'/>", 8, "<a is missing its \">\""), ("<a b='' b=''/>", 12, "the attribute b twice"),
             ("<a b='<'/>", 6, "\"<\" in the value of b"), ("< a/>", 1, "expected a name"),
-            ("<1/>", 1, "expected a name"), ("<a>&b;</a>", 3, "&b; is none of"), ("<a>&</a>", 3, "written &amp;"),
-            ("<a>&#0;</a>", 3, "&#0; is none of"), ("<a>&#xD800;</a>", 3, "&#xD800; is none of"),
-            ("<a>&#+65;</a>", 3, "&#+65; is none of"), ("<a>&#1114112;</a>", 3, "&#1114112; is none of"),
-            ("<a>\u{1}</a>", 3, "a control character"), ("<a b='\u{0}'/>", 6, "a control character"),
+            ("<1/>", 1, "expected a name"), ("<a>&b;</a>", 3, "&b; is not &amp;"), ("<a>&</a>", 3, "escaped as &amp;"),
+            ("<a>&#0;</a>", 3, "&#0; is not &amp;"), ("<a>&#xD800;</a>", 3, "&#xD800; is not &amp;"),
+            ("<a>&#+65;</a>", 3, "&#+65; is not &amp;"), ("<a>&#1114112;</a>", 3, "&#1114112; is not &amp;"),
+            ("<a>\u{1}</a>", 3, "control characters"), ("<a b='\u{0}'/>", 6, "control characters"),
             ("<a><![CDATA[x]]</a>", 3, "<![CDATA[ without ]]>"), ("<!-- x", 0, "<!-- without -->"),
             ("<!DOCTYPE a [<!ENTITY b SYSTEM \"file:///x\">]><a>&b;</a>", 0, "document type declarations"),
         ])
@@ -52,12 +52,12 @@ struct XMLReaderTests {
         "other encodings are named",
         arguments: [
             ([0xff, 0xfe, 0x3c, 0x00], "UTF-16"), ([0xfe, 0xff, 0x00, 0x3c], "UTF-16"), ([0x3c, 0x00], "UTF-16"),
-            ([0x00, 0x3c], "UTF-16"), ([0x3c, 0x61, 0x3e, 0xe9], "no UTF-8"),
+            ([0x00, 0x3c], "UTF-16"), ([0x3c, 0x61, 0x3e, 0xe9], "invalid UTF-8"),
         ] as [([UInt8], String)])
     func encodings(bytes: [UInt8], reason: String) {
         let error = #expect(throws: XMLError.self) { try XMLReader.parse(bytes) }
         #expect(error?.reason.contains(reason) == true)
-        #expect(error?.reason.contains("write the document in UTF-8") == true)
+        #expect(error?.reason.contains("as UTF-8") == true)
     }
 
     @Test("size, depth, elements and attributes are bounded")
