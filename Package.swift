@@ -2,8 +2,8 @@
 import Glibc
 import PackageDescription
 
-/// Whether another package depends on this one: then it is read before it is checked out, and after that beside the
-/// state of that package's build.
+/// Whether this package is being built as a dependency. SwiftPM then evaluates the manifest once before checkout, with
+/// `/` as the directory, and again inside the dependent package's build directory.
 let isDependency =
     Context.packageDirectory == "/" || access("\(Context.packageDirectory)/../../workspace-state.json", F_OK) == 0
 
@@ -34,19 +34,19 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-protobuf", from: "1.39.0", traits: []),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
         .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
-        // For docker, and for programs that tests start. Foundation's Process loses ends of children and leaks
-        // descriptors into them.
+        // Runs docker and the programs that tests start. Foundation's Process misses child exits and leaks file
+        // descriptors into children.
         .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.2"),
     ],
     targets: [
         // Batched datagram system calls, which Swift's Glibc module does not export.
         .target(name: "CDatagram"),
-        // Packets past the kernel's IP and UDP (AF_XDP), by the kernel's own calls.
+        // AF_XDP sockets, which bypass the kernel's IP and UDP stack, through raw system calls.
         .target(name: "CXDP"),
-        // What modules need that have no other in common.
+        // Utilities shared by otherwise unrelated modules.
         .target(name: "Basics"),
         .target(name: "DNSWire", dependencies: ["Basics"]),
-        // Documents of JSON, read and written as Go does it.
+        // JSON parsing and serialization, compatible with Go's.
         .target(name: "JSON", dependencies: ["Basics"]),
         .target(
             name: "RegistryStore",
@@ -58,21 +58,21 @@ let package = Package(
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         // The system's OpenSSL 3 (libssl-dev).
         .target(name: "COpenSSL", linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
-        // Hashes, seals, keys and signatures.
+        // Hashes, authenticated encryption, keys and signatures.
         .target(name: "Cryptography", dependencies: ["COpenSSL"]),
         // The system's libyaml.
         .systemLibrary(name: "CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
-        // Files in YAML: values with their places.
+        // YAML parsing with source locations.
         .target(name: "YAML", dependencies: ["CYAML"]),
         // Loads text files: size limits, encodings and line endings.
         .target(name: "TextFiles"),
-        // Signed tokens: whose they are.
+        // JSON Web Tokens and password hashes.
         .target(name: "Tokens", dependencies: ["JSON", "Basics", "Cryptography", "RegistryStore"]),
-        // The registry on a disk, over restarts.
+        // Persists the registry to disk across restarts.
         .target(
             name: "Persistence",
             dependencies: ["CSQLite", "Basics", "RegistryStore", .product(name: "Logging", package: "swift-log")]),
-        // Questions to DNS servers.
+        // A DNS client.
         .target(
             name: "DNSClient",
             dependencies: [
@@ -90,7 +90,7 @@ let package = Package(
                 .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
             ]),
-        // HTTP for all doors: listeners, messages, routes, credentials.
+        // The HTTP server shared by all APIs: listeners, messages, routing and credentials.
         .target(
             name: "HTTPServer",
             dependencies: [
@@ -104,21 +104,21 @@ let package = Package(
         .target(
             name: "HTTPAdmin", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore"],
             exclude: ["Description/openapi.yaml"]),
-        // Documents of XML as values.
+        // XML documents as value types.
         .target(name: "XML"),
-        // Eureka's API, as Netflix's server and as Amalgam8's registry serve it.
+        // The Eureka API, in the dialects of Netflix's server and Amalgam8's registry.
         .target(
             name: "Eureka",
             dependencies: [
                 "JSON", "Basics", "HTTPServer", "RegistryStore", "XML",
                 .product(name: "DequeModule", package: "swift-collections"),
             ]),
-        // Consul's API: services with their checks, nodes, keys.
+        // The Consul API: services, health checks, nodes and the key-value store.
         .target(name: "Consul", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore"]),
-        // Pages for people.
+        // The web dashboard.
         .target(
             name: "Dashboard", dependencies: ["JSON", "Basics", "HTTPServer", "RegistryStore"], exclude: ["Web"]),
-        // Calls as gRPC makes them over HTTP/2, both sides; messages are bytes here.
+        // A gRPC client and server over HTTP/2, which treat messages as opaque bytes.
         .target(
             name: "GRPC",
             dependencies: [
@@ -129,9 +129,9 @@ let package = Package(
                 .product(name: "NIOHPACK", package: "swift-nio-http2"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
-        // TLS for connections, both sides.
+        // TLS for clients and servers.
         .target(name: "TLS", dependencies: ["COpenSSL", .product(name: "NIOCore", package: "swift-nio")]),
-        // HTTP/1.1 as a client: connections that are kept, replies as they come.
+        // An HTTP/1.1 client with connection pooling and streaming responses.
         .target(
             name: "HTTPClient",
             dependencies: [
@@ -140,14 +140,14 @@ let package = Package(
                 .product(name: "NIOHTTP1", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
-        // For programs that register, find and watch services.
+        // A client library for registering, discovering and watching services.
         .target(
             name: "RegistryClient",
             dependencies: [
                 "Basics", "HTTPClient", "JSON", "TLS",
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
-                // Others say whether they want it.
+                // Dependent packages opt in through a trait.
                 .product(
                     name: "ServiceLifecycle", package: "swift-service-lifecycle",
                     condition: isDependency ? .when(traits: ["ServiceLifecycle"]) : nil),
@@ -158,7 +158,7 @@ let package = Package(
             name: "EtcdMessages",
             dependencies: [.product(name: "SwiftProtobuf", package: "swift-protobuf")],
             exclude: ["etcd.proto"]),
-        // An etcd cluster as the store behind the registry.
+        // Uses an etcd cluster as the registry's backing store.
         .target(
             name: "EtcdStore",
             dependencies: [
@@ -168,7 +168,7 @@ let package = Package(
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "SwiftProtobuf", package: "swift-protobuf"),
             ]),
-        // Redis's protocol: its bytes, and connections to servers.
+        // The Redis protocol: wire format and client connections.
         .target(
             name: "RESP",
             dependencies: [
@@ -177,13 +177,13 @@ let package = Package(
                 .product(name: "NIOCore", package: "swift-nio"),
                 .product(name: "NIOPosix", package: "swift-nio"),
             ]),
-        // Services that do not register themselves: who knows of them, and how they get into the registry.
+        // Discovers services from external sources and imports them into the registry.
         .target(
             name: "Catalogs",
             dependencies: ["JSON", "Basics", "RegistryStore", "YAML", .product(name: "Logging", package: "swift-log")]),
         // The backup file format and the plan of a restore.
         .target(name: "Backup", dependencies: ["Basics", "Cryptography", "JSON"]),
-        // Registries elsewhere that services are written to.
+        // Publishes services to external registries.
         .target(
             name: "Publishing",
             dependencies: [
@@ -191,7 +191,7 @@ let package = Package(
                 .product(name: "Logging", package: "swift-log"),
                 .product(name: "NIOHTTP1", package: "swift-nio"),
             ]),
-        // Redis as the store behind the registry, as Amalgam8 uses it.
+        // Uses Redis as the registry's backing store, compatibly with Amalgam8.
         .target(
             name: "RedisStore",
             dependencies: [
@@ -206,9 +206,9 @@ let package = Package(
                 .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
                 .product(name: "SwiftProtobuf", package: "swift-protobuf"),
             ]),
-        // HashiCorp memberlist's protocol: its bytes and its membership state machine.
+        // HashiCorp's memberlist protocol: wire format and membership state machine.
         .target(name: "Memberlist", dependencies: ["Basics", "Cryptography"]),
-        // What nodes tell each other, and how: rules and bytes, gossip on sockets, keys, joining.
+        // Replication between nodes: protocol, wire format, gossip transport, keys and joining.
         .target(
             name: "Replication",
             dependencies: [
@@ -247,7 +247,7 @@ let package = Package(
                 .product(name: "SystemPackage", package: "swift-system"),
             ],
             path: "Tests/TestKit"),
-        // A cluster of nodes in virtual time.
+        // Simulates a cluster in virtual time.
         .target(
             name: "Simulation",
             dependencies: [
@@ -427,16 +427,16 @@ let package = Package(
     ]
 )
 
-// Answers questions for `scripts/answer-cost.py`, which counts instructions.
+// A program that answers queries so that `scripts/answer-cost.py` can count its instructions.
 if Context.environment["REGDNS_ONLY"] == "answercost" {
     package.targets.append(
         .executableTarget(
             name: "answercost", dependencies: ["DNSServer", "DNSWire", "RegistryStore"], path: "Benchmarks/answercost"))
 }
 
-// Some targets alone (several by commas) with what they need: the tidy tests, which depend on nothing and run before
-// the long build, those that `scripts/memory.sh` builds a second time, and the libraries for other packages, which
-// fetch only the packages that these need.
+// Restricts the package to a comma-separated list of targets and their dependencies. This is used for the tidy tests,
+// which have no dependencies and run before the long build; for the targets that `scripts/memory.sh` rebuilds; and for
+// the public libraries, so that dependent packages fetch only what those need.
 if let only = isDependency ? "RegistryClient,DNSWire" : Context.environment["REGDNS_ONLY"] {
     var needed: Set<String> = []
     var open = only.split(separator: ",").map(String.init)
@@ -457,7 +457,7 @@ if isDependency {
     package.traits = [.trait(name: "ServiceLifecycle", description: "Registrations as services of a ServiceGroup.")]
 }
 
-// `scripts/bench.sh gossip` builds its nodes with everything that was compiled for the server.
+// `scripts/bench.sh gossip` builds its nodes in this package, to reuse the server's build products.
 if Context.environment["REGDNS_GOSSIP_BENCH"] != nil {
     package.products.append(.executable(name: "gossipbench", targets: ["gossipbench"]))
     package.targets.append(
@@ -472,7 +472,7 @@ if Context.environment["REGDNS_GOSSIP_BENCH"] != nil {
             path: "Benchmarks/gossip/gossipbench"))
 }
 
-// Not for C, and not for what a generator wrote.
+// The strict settings do not apply to C targets or generated code.
 for target in package.targets
 where !["CDatagram", "COpenSSL", "CSQLite", "CYAML", "EtcdMessages"].contains(target.name) {
     target.swiftSettings = (target.swiftSettings ?? []) + strict

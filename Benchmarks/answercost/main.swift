@@ -3,10 +3,10 @@ import RegistryStore
 
 @testable import DNSServer
 
-// Answers questions of several kinds as a thread of the DNS does, without its socket. `scripts/answer-cost.py` runs this
-// under callgrind, and counts what happens within `measure`, one kind after the other.
+// Answers several kinds of query the way a UDP worker does, but without a socket. `scripts/answer-cost.py` runs this
+// under callgrind and counts the instructions inside `measure` for each kind.
 
-/// Questions of one kind, one in each `stride` octets.
+/// Wire-format queries of one kind, stored `stride` bytes apart.
 @safe struct Questions {
     static let stride = 128
     static let count = 100 * AnswerEngine.slots
@@ -26,7 +26,7 @@ import RegistryStore
     }
 }
 
-/// What a UDP thread does with each batch that it has received.
+/// Processes the queries in batches, as a UDP worker does. Returns the total size of the responses.
 @inline(never)
 func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
     var octets = 0
@@ -50,7 +50,7 @@ func answer(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: I
     return octets
 }
 
-/// Its name is what callgrind looks for.
+/// Callgrind looks for this function by name.
 @inline(never)
 func measure(_ questions: Questions, _ engine: EngineBox, _ out: RawBlock, now: Int64) -> Int {
     unsafe answer(questions, engine, out, now: now)
@@ -70,7 +70,7 @@ registry.addObserver(view)
 let stubs = StubMatcher(configuration, layout: registry.layout)
 registry.addObserver(stubs)
 
-/// Text of a number with leading zeros.
+/// Formats a number with leading zeros.
 func padded(_ number: Int, _ width: Int) -> String {
     let digits = String(number)
     return String(repeating: "0", count: max(0, width - digits.count)) + digits
@@ -97,7 +97,7 @@ for number in 0..<names {
 }
 for number in 0..<50 { try register("fifty", "f\(number)", tags: [], names + number) }
 
-/// One address, as the forwarder's cache shows it to the threads.
+/// Publishes one A record the way the forwarder's cache does for the worker threads.
 func keep(_ name: String, in kept: KeptAnswers) throws {
     let question = try DomainName(name).wire + [0, 1, 0, 1]
     var answer = ComposedAnswer(type: .a, authoritative: false)
@@ -134,7 +134,7 @@ let kinds: [(String, Questions)] = [
     ("forwarded before, EDNS", try Questions(.a, edns: true) { "www.host\($0 % names).example.org" }),
 ]
 for (kind, questions) in kinds {
-    // The first answers are composed.
+    // Warm up: the first pass composes and caches the responses.
     let octets = unsafe answer(questions, engine, out, now: now)
     guard unsafe octets == measure(questions, engine, out, now: now) else {
         fatalError("other answers to the same questions")

@@ -1,8 +1,9 @@
 import Dispatch
 import Synchronization
 
-/// Something that another thread finds out while this one does something else: for what would take seconds in one go,
-/// as when a server starts.
+/// The result of work that runs on a background thread while the caller does something else.
+///
+/// Used for work that would take seconds if done serially, such as loading data at startup.
 package final class Ahead<Value: Sendable>: Sendable {
     private enum State {
         case waiting(@Sendable () -> Value)
@@ -10,11 +11,11 @@ package final class Ahead<Value: Sendable>: Sendable {
         case done(Value)
     }
 
-    /// Of the system's, which has as many threads as there are processors, however much waits.
+    /// Targets the global queue, which runs one thread per processor however much work is queued.
     private let queue = DispatchQueue(label: "regdns.ahead", target: .global())
     private let state: Mutex<State>
 
-    /// - Parameter isLong: whether that pays; else it is found out when it is asked for.
+    /// - Parameter isLong: Whether the work is worth a background thread. If false, it runs when `take()` is called.
     package init(isLong: Bool = true, _ work: @escaping @Sendable () -> Value) {
         state = Mutex(.waiting(work))
         guard isLong else { return }
@@ -25,7 +26,8 @@ package final class Ahead<Value: Sendable>: Sendable {
         }
     }
 
-    /// What is to be done, for the first who asks. Nothing of it is kept any longer than it takes.
+    /// Claims the work for the first caller and returns nil to later ones. The state stops retaining the closure, so
+    /// its captures are freed as soon as it has run.
     private func begin() -> (@Sendable () -> Value)? {
         state.withLock { state in
             guard case .waiting(let work) = state else { return nil }
@@ -34,7 +36,8 @@ package final class Ahead<Value: Sendable>: Sendable {
         }
     }
 
-    /// Waits for it, or does it when no other thread has come to that. To be called once.
+    /// Returns the result, blocking until it is ready. Runs the work on this thread if it has not started yet. Call
+    /// this only once.
     package func take() -> Value {
         if let work = begin() { return work() }
         queue.sync {}
@@ -47,16 +50,16 @@ package final class Ahead<Value: Sendable>: Sendable {
 }
 
 extension Ahead where Value == Void {
-    /// Has another thread free something large, which nobody else has any more.
+    /// Releases a large value on a background thread. The caller must pass the last reference.
     package static func free(_ value: consuming some Sendable) {
         let last = value
         _ = Ahead { withExtendedLifetime(last) {} }
     }
 }
 
-/// The parts of a long work in their order, some of them done before they are asked for.
+/// A sequence that yields the parts of a long computation in order, computing the next few in the background.
 package struct AheadParts<Part: Sendable>: Sequence, IteratorProtocol {
-    /// As many as keep a few processors at work; each may be large.
+    /// The number of parts to prefetch: enough to keep a few processors busy, but small because each part may be large.
     private static var aheadMax: Int { 3 }
 
     private let count: Int
@@ -64,7 +67,7 @@ package struct AheadParts<Part: Sendable>: Sequence, IteratorProtocol {
     private var ahead: [Ahead<Part>] = []
     private var begun = 0
 
-    /// - Parameter work: makes the part with this number.
+    /// - Parameter work: Computes the part with the given index.
     package init(count: Int, _ work: @escaping @Sendable (_ number: Int) -> Part) {
         self.count = count
         self.work = work

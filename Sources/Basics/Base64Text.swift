@@ -1,4 +1,4 @@
-/// Octets in base 64 (RFC 4648).
+/// Base64 encoding and decoding (RFC 4648).
 package enum Base64Text {
     package enum Form: Sendable {
         /// With `+` and `/`, and padded (section 4).
@@ -30,9 +30,10 @@ package enum Base64Text {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// Nil when a letter is foreign, or padding is missing, misplaced or not wanted.
+    /// Decodes `text`. Returns nil if it has an invalid character, or if padding is missing, misplaced or not allowed
+    /// by `form`.
     ///
-    /// - Parameter isOnlyForm: whether to refuse bits that belong to nothing, so that no octets have two texts.
+    /// - Parameter isOnlyForm: Whether to accept only the canonical encoding, by rejecting nonzero trailing bits.
     package static func decode(
         _ text: some Collection<UInt8>, _ form: Form = .padded, isOnlyForm: Bool = false
     ) -> [UInt8]? {
@@ -41,7 +42,7 @@ package enum Base64Text {
             guard text.count % 4 == 0 else { return nil }
             text.removeLast(text.suffix(2).count { $0 == pad })
         }
-        // Six bits are a letter too many.
+        // A single trailing character holds only six bits, which is not a whole byte.
         guard text.count % 4 != 1 else { return nil }
         let last = form.last
         var octets: [UInt8] = []

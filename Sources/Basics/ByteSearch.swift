@@ -1,6 +1,6 @@
 extension [UInt8] {
-    /// Whether the octets of `text` stand in these. The standard library's `firstRange(of:)` takes a hundred times as
-    /// long for short texts: it is generic to the last comparison.
+    /// Returns whether the array contains the UTF-8 bytes of `text`. The standard library's `firstRange(of:)` is not
+    /// specialized and is about 100 times slower for short strings.
     package func contains(text: String) -> Bool {
         let (octets, wanted) = (span, text.utf8.span)
         guard !wanted.isEmpty else { return true }

@@ -1,11 +1,11 @@
-/// Durations as Go writes them: `30s`, `1m30s`, `500ms`, `2h`, `1.5h`.
+/// Parses and formats durations in Go syntax: `30s`, `1m30s`, `500ms`, `2h`, `1.5h`.
 package enum DurationText {
     private static let units: [(name: String, nanoseconds: Int64)] = [
         ("ns", 1), ("us", 1_000), ("µs", 1_000), ("ms", 1_000_000), ("s", 1_000_000_000),
         ("m", 60_000_000_000), ("h", 3_600_000_000_000),
     ]
 
-    /// The duration, or nil when the text is none, is negative, or passes 292 years.
+    /// Returns the duration, or nil if the text is malformed, negative or longer than 292 years.
     package static func parse(_ text: String) -> Duration? {
         if text == "0" { return .zero }
         var rest = Substring(text)
@@ -26,7 +26,7 @@ package enum DurationText {
         return .nanoseconds(total)
     }
 
-    /// The shortest Go text of a duration.
+    /// Returns the shortest Go representation of a duration.
     package static func format(_ duration: Duration) -> String {
         var left = nanoseconds(of: duration)
         if left == 0 { return "0s" }
@@ -38,7 +38,7 @@ package enum DurationText {
         return text
     }
 
-    /// Whole nanoseconds of a duration, at most `Int64.max`.
+    /// Returns the duration in whole nanoseconds, clamped to `Int64.max`.
     private static func nanoseconds(of duration: Duration) -> Int64 {
         let (seconds, attoseconds) = duration.components
         let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
@@ -54,7 +54,7 @@ package enum DurationText {
         let (product, overflow) = units.multipliedReportingOverflow(by: unit)
         guard !overflow else { return nil }
         guard parts.count == 2, !parts[1].isEmpty else { return product }
-        // Digits below a nanosecond count for nothing; nine are enough for the largest unit with room to spare.
+        // Only the first nine fractional digits are used, which keeps `fraction` and `scale` well within 64 bits.
         let digits = parts[1].prefix(9)
         guard parts[1].allSatisfy({ $0.isASCII && $0.isNumber }), let fraction = Int64(digits) else { return nil }
         var scale: Int64 = 1

@@ -1,10 +1,10 @@
-/// The hash FNV-1a of 64 bits (Fowler, Noll, Vo; RFC 9923) of octets that come one after the other.
+/// An incremental 64-bit FNV-1a hash (Fowler, Noll, Vo; RFC 9923).
 ///
-/// The same on every node, in every process and version, unlike Swift's `Hasher`, and no defence against who chooses
-/// the octets. A change of one octet always shows, others all but always.
+/// Unlike Swift's `Hasher`, it gives the same result on every node, in every process and in every version. It does not
+/// resist attacker-chosen input. Changing a single byte always changes the hash; other changes almost always do.
 @usableFromInline
 package struct FNV1a: Sendable {
-    /// The hash of all octets so far.
+    /// The hash of all bytes added so far.
     @usableFromInline package internal(set) var value: UInt64
 
     @inlinable
@@ -24,7 +24,7 @@ package struct FNV1a: Sendable {
         for octet in octets { add(octet) }
     }
 
-    /// Eight octets, the lowest first.
+    /// Adds `number` as eight little-endian bytes.
     @inlinable
     package mutating func add(number: UInt64) {
         var rest = number
@@ -34,7 +34,8 @@ package struct FNV1a: Sendable {
             rest >>= 8
             zeros -= 1
         }
-        // A zero only multiplies by the prime, and most numbers are small.
+        // A zero byte only multiplies the hash by the prime. Most numbers are small, so apply all high zero bytes at
+        // once by exponentiation.
         var power: UInt64 = 0x0000_0100_0000_01b3
         while zeros != 0 {
             if zeros & 1 != 0 { value &*= power }

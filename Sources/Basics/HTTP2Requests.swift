@@ -1,15 +1,15 @@
-// Between those who speak HTTP/2 and those who answer requests, so that neither knows the other. All of it lives on the
+// These protocols decouple the HTTP/2 transport from the code that handles requests. All calls happen on the
 // connection's event loop.
 
-/// The head of a request as it came over HTTP/2: the pseudo-header fields by their names (RFC 9113 §8.3.1), the others
-/// in their order, with names in lower case.
+/// The head of an HTTP/2 request. Pseudo-headers are named properties (RFC 9113 §8.3.1); other headers are in `fields`,
+/// in their original order and with lowercase names.
 package struct HTTP2Head: Sendable {
     package var method: String
     package var scheme: String
     package var authority: String?
     package var path: String
     package var fields: [(name: String, value: String)]
-    /// Whether it is the whole request.
+    /// Whether the request ends with its head, that is, has no body.
     package var isWhole: Bool
 
     package init(
@@ -25,39 +25,42 @@ package struct HTTP2Head: Sendable {
     }
 }
 
-/// Answers the requests of one connection.
+/// Creates a handler for each request on one connection.
 package protocol HTTP2Requests: AnyObject {
-    /// A request is about to begin whose answer goes to the stream.
+    /// Returns the handler for a new request whose response is written to `stream`.
     func request(on stream: any HTTP2Stream) -> any HTTP2Request
 }
 
-/// One request, told what comes of it: the head first, nothing after `closed`.
+/// Receives the events of one request. `begin` is called first, and nothing is called after `closed`.
 package protocol HTTP2Request: AnyObject {
     func begin(_ head: HTTP2Head)
-    /// Octets of its body.
+    /// Delivers a chunk of the request body.
     func received(_ octets: [UInt8])
-    /// Nothing more of it comes.
+    /// Signals the end of the request body.
     func ended()
-    /// The server goes down: an answer that would not end by itself is to end now.
+    /// Signals that the server is shutting down. An open-ended response must finish now.
     func serverStops()
-    /// The stream is closed, by whichever side; comes exactly once.
+    /// Called exactly once, when either side has closed the stream.
     ///
-    /// - Parameter isUnread: whether it was closed because the client took nothing of its answer for too long.
+    /// - Parameter isUnread: Whether the stream was closed because the client did not read the response for too long.
     func closed(isUnread: Bool)
 }
 
-/// Where the answer to a request goes. What is sent after the last part, or after the stream was closed, goes nowhere.
+/// The stream that a response is written to. Writes after the last part, or after the stream has closed, are discarded.
 package protocol HTTP2Stream: AnyObject {
+    /// Sends the response head.
+    ///
     /// - Parameters:
-    ///   - fields: names in lower case.
-    ///   - isLast: whether there is no body. Whatever is still to come of the request is not wanted then.
+    ///   - fields: The headers, with lowercase names.
+    ///   - isLast: Whether the response has no body. If true, the rest of the request is discarded.
     func send(status: Int, _ fields: [(name: String, value: String)], isLast: Bool)
 
-    /// Sends octets of the body.
+    /// Sends a chunk of the response body.
     ///
-    /// - Parameter whenTaken: told true when the client's window had room for all of them, false when it never will.
+    /// - Parameter whenTaken: Called with true once the client's flow-control window has admitted all the bytes, or
+    ///   with false if it never will.
     func send(_ octets: [UInt8], isLast: Bool, whenTaken: @escaping (Bool) -> Void)
 
-    /// Ends the answer in the middle, for the client to see.
+    /// Aborts the response in a way that the client can detect.
     func breakOff()
 }

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// The memory that requests and answers of all connections together may hold.
+/// A memory budget shared by the requests and responses of all connections.
 package final class HeldBytes: Sendable {
     private let held = Atomic<Int>(0)
     private let bound: Int
@@ -9,7 +9,7 @@ package final class HeldBytes: Sendable {
 
     package var count: Int { held.load(ordering: .relaxed) }
 
-    /// Reserves so many bytes; false, and nothing reserved, when that would pass the bound.
+    /// Reserves `bytes`. Returns false and reserves nothing if that would exceed the limit.
     package func reserve(_ bytes: Int) -> Bool {
         if held.add(bytes, ordering: .relaxed).newValue <= bound { return true }
         release(bytes)

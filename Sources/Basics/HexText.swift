@@ -1,7 +1,7 @@
-/// Octets as hexadecimal digits (RFC 4648 §8).
+/// Hexadecimal encoding and decoding (RFC 4648 §8).
 @usableFromInline
 package enum HexText {
-    /// The value of a digit in either letter case; nil for what is none.
+    /// Returns the value of a hex digit in either case, or nil if the byte is not a hex digit.
     @inlinable
     package static func value(_ digit: UInt8) -> UInt8? {
         switch digit {
@@ -12,14 +12,14 @@ package enum HexText {
         }
     }
 
-    /// The digit of a value below 16.
+    /// Returns the lowercase hex digit for a value below 16.
     @inlinable
     package static func lowerDigit(_ value: UInt8) -> UInt8 { value < 10 ? 0x30 &+ value : 0x61 &- 10 &+ value }
 
     @inlinable
     package static func upperDigit(_ value: UInt8) -> UInt8 { value < 10 ? 0x30 &+ value : 0x41 &- 10 &+ value }
 
-    /// Nil when a character is no digit or their number is odd.
+    /// Decodes hex digits. Returns nil if a character is not a hex digit or the length is odd.
     package static func decode(_ text: [UInt8]) -> [UInt8]? {
         guard text.count % 2 == 0 else { return nil }
         var octets: [UInt8] = []

@@ -1,6 +1,6 @@
-/// Probes of the kernel on TCP connections, so that a peer that vanished without a word is noticed after a minute, also
-/// by who waits for hours for what it says next.
+/// TCP keepalive settings that detect a dead peer within a minute, even on a connection that may be idle for hours.
 package enum PeerProbes {
-    /// Linux's TCP_KEEPIDLE and TCP_KEEPINTVL in seconds, and TCP_KEEPCNT; they count where SO_KEEPALIVE is set.
+    /// Linux's TCP_KEEPIDLE and TCP_KEEPINTVL (both in seconds) and TCP_KEEPCNT. They take effect only if SO_KEEPALIVE
+    /// is set.
     package static let options: [(name: Int32, value: Int)] = [(4, 30), (5, 10), (6, 3)]
 }

@@ -1,7 +1,7 @@
-/// Octets with some of them as `%` and two hexadecimal digits (RFC 3986 §2.1).
+/// Percent-encoding and decoding (RFC 3986 §2.1).
 @usableFromInline
 package enum PercentText {
-    /// - Parameter isPlain: which octets stand for themselves.
+    /// - Parameter isPlain: Returns true for bytes that are left unescaped.
     @inlinable
     package static func encode(_ octets: some Sequence<UInt8>, where isPlain: (UInt8) -> Bool) -> [UInt8] {
         var text: [UInt8] = []
@@ -18,7 +18,7 @@ package enum PercentText {
         return text
     }
 
-    /// Letters, digits and `-._~` (RFC 3986 §2.3), which need no escape anywhere.
+    /// Returns whether the byte is a letter, a digit or one of `-._~` (RFC 3986 §2.3). These never need escaping.
     @inlinable
     package static func isUnreserved(_ octet: UInt8) -> Bool {
         switch octet {
@@ -27,7 +27,7 @@ package enum PercentText {
         }
     }
 
-    /// The octet of the escape that begins at `place`; nil when none does.
+    /// Returns the byte encoded by the escape sequence at index `place`, or nil if no valid one starts there.
     @inlinable
     package static func escaped(in text: ArraySlice<UInt8>, at place: Int) -> UInt8? {
         guard text.endIndex - place > 2, text[place] == 0x25, let high = HexText.value(text[place + 1]),
@@ -36,11 +36,12 @@ package enum PercentText {
         return high << 4 | low
     }
 
-    /// Takes escapes back.
+    /// Decodes percent-encoded text.
     ///
     /// - Parameters:
-    ///   - plusIsSpace: as in forms of HTML.
-    ///   - malformed: called with the place of a `%` that begins no escape; when it returns, that stands for itself.
+    ///   - plusIsSpace: Whether `+` decodes to a space, as in HTML forms.
+    ///   - malformed: Called with the index of each `%` that does not start a valid escape. If it does not throw, the
+    ///     `%` is copied literally.
     @inlinable
     package static func decode<Failure: Error>(
         _ text: ArraySlice<UInt8>, plusIsSpace: Bool = false, malformed: (Int) throws(Failure) -> Void

@@ -1,9 +1,11 @@
-/// The pauses between attempts to reach somebody, in milliseconds: each is chosen at random below a bound that grows by
-/// 1.6, so that many who lost one server do not come back at one moment.
+/// Exponential backoff with full jitter, in milliseconds.
+///
+/// Each delay is random, up to a limit that grows by a factor of 1.6. The jitter keeps clients that lost the same
+/// server from reconnecting at the same time.
 package struct RetryPauses: Sendable {
     package var first: Int64
     package var longest: Int64
-    /// What went well for so long makes the next pause short again.
+    /// A connection that lasted at least this long resets the backoff.
     package var goodUse: Int64
     private var bound: Int64 = 0
 
@@ -13,7 +15,7 @@ package struct RetryPauses: Sendable {
         self.goodUse = goodUse
     }
 
-    /// The next pause, after a connection that was of use for so long.
+    /// Returns the next delay, given that the previous connection was usable for `use` milliseconds.
     package mutating func next(afterUse use: Int64, random: inout some RandomNumberGenerator) -> Int64 {
         if use >= goodUse { bound = 0 }
         bound = bound == 0 ? first : min(longest, bound * 8 / 5)

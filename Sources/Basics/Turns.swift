@@ -1,11 +1,11 @@
 import Synchronization
 
-/// Lets so many work at one time, and the others wait in the order in which they came. They are tasks of those who
-/// call, who bound them.
+/// A FIFO counting semaphore for async tasks. The wait queue has no limit of its own: callers must limit their number
+/// of tasks.
 package final class Turns: Sendable {
     private struct State {
         var free: Int
-        /// By numbers that were given out in order. The next turn is that of the lowest, which is `first` or above.
+        /// The waiters, keyed by increasing ticket number. The lowest ticket goes next and is at least `first`.
         var waiting: [Int: CheckedContinuation<Bool, Never>] = [:]
         var first = 0
         var next = 0
@@ -15,10 +15,11 @@ package final class Turns: Sendable {
 
     package init(_ count: Int) { state = Mutex(State(free: max(1, count))) }
 
-    /// Those who wait now.
+    /// The number of tasks waiting for a permit.
     package var waitingCount: Int { state.withLock { $0.waiting.count } }
 
-    /// Does the work when it is its turn. Cancelled work does not wait: it has to see for itself that it ends.
+    /// Waits for a permit, then runs `work`. A cancelled task stops waiting and runs `work` without a permit, so `work`
+    /// must handle cancellation itself.
     package nonisolated(nonsending) func take<Result, Failure: Error>(
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result {
@@ -27,7 +28,7 @@ package final class Turns: Sendable {
         return try await work()
     }
 
-    /// The same for work that nobody wants any more once it was cancelled before its turn: nil then.
+    /// Waits for a permit, then runs `work`. Returns nil without running it if the task is cancelled while waiting.
     package nonisolated(nonsending) func takeIfWanted<Result, Failure: Error>(
         _ work: () async throws(Failure) -> Result
     ) async throws(Failure) -> Result? {
@@ -36,7 +37,7 @@ package final class Turns: Sendable {
         return try await work()
     }
 
-    /// False for a task that was cancelled before its turn came.
+    /// Acquires a permit. Returns false if the task was cancelled while waiting.
     private nonisolated(nonsending) func enter() async -> Bool {
         let number = state.withLock { state -> Int? in
             if state.free > 0 {
@@ -49,7 +50,7 @@ package final class Turns: Sendable {
         guard let number else { return true }
         return await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                // A turn may have become free since, and a task be cancelled before it waits here.
+                // Since the first check, a permit may have been released or the task may have been cancelled.
                 let answer = state.withLock { state -> Bool? in
                     if Task.isCancelled { return false }
                     if state.free > 0 {

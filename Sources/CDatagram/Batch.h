@@ -1,4 +1,4 @@
-// What the files of this module share: a worker's buffers.
+// A worker's buffers and the internal declarations shared by this module's files.
 #pragma once
 #include "CDatagram.h"
 #include <stdbool.h>
@@ -11,15 +11,15 @@ struct cdatagram_batch {
   struct iovec *rx_iov, *tx_iov;
   struct sockaddr_storage *peers;
   uint8_t *rx_bytes, *tx_bytes, *rx_control, *tx_control;
-  struct joining *joining; // NULL where the kernel joins nothing
+  struct joining *joining; // NULL if UDP segmentation offload is unavailable
 };
 
-/// NULL when the kernel does not know how, or memory is short: then every answer leaves by itself.
+/// Returns NULL if the kernel lacks UDP_SEGMENT or memory runs out. Every response is then sent individually.
 struct joining *joining_create(int fd, int count);
 void joining_destroy(struct joining *joining);
-/// Waits for more datagrams where that pays; see Joining.c.
+/// Sleeps briefly if that is likely to produce a fuller batch. See Joining.c.
 void joining_wait(struct joining *joining);
-/// As cdatagram_flush; false when no two answers go the same way, and nothing was sent.
+/// Like cdatagram_flush, but coalesces. Returns false, sending nothing, if no two responses can be coalesced.
 bool joining_flush(cdatagram_batch *batch, int count, cdatagram_sent *sent);
-/// Sends messages one by one; returns how many the kernel refused.
+/// Sends messages without coalescing, and returns how many the kernel rejected.
 int send_all(int fd, struct mmsghdr *messages, int count);

@@ -90,7 +90,7 @@ void cdatagram_local(cdatagram_batch *b, int slot, struct sockaddr_storage *loca
   }
 }
 
-/// Writes the control message that makes `local` the source address; returns its length, 0 for none.
+/// Writes a control message that sets the source address to `local`. Returns its length, or 0 if there is no address.
 static size_t source_control(uint8_t *control, const struct sockaddr_storage *local, unsigned interface_index) {
   struct msghdr h = {.msg_control = control, .msg_controllen = CONTROL_SIZE};
   if (local->ss_family == AF_INET) {
@@ -169,19 +169,19 @@ int cdatagram_send_one(int fd, const void *bytes, int length, const struct socka
 void cdatagram_name_thread(const char *name) { pthread_setname_np(pthread_self(), name); }
 
 void cdatagram_take_short_turns(void) {
-  // As sched_setattr(2) has it; the C library has no declaration.
+  // The layout from sched_setattr(2), which the C library does not declare.
   struct { uint32_t size, policy; uint64_t flags; int32_t nice; uint32_t priority; uint64_t runtime, deadline, period; }
   attributes = {0};
   if (syscall(SYS_sched_getattr, 0, &attributes, sizeof attributes, 0) || attributes.policy != SCHED_OTHER) return;
   attributes.size = sizeof attributes;
-  attributes.runtime = 100000; // nanoseconds: the shortest
+  attributes.runtime = 100000; // the shortest allowed time slice, in nanoseconds
   syscall(SYS_sched_setattr, 0, &attributes, 0);
 }
 
-enum { FIRST = -20, ORDINARY = 0 }; // as nice(1) has it
+enum { FIRST = -20, ORDINARY = 0 }; // nice values
 
 int cdatagram_go_first(int first) {
-  // Linux has a level for each thread: 0 is the calling one.
+  // On Linux the nice value is per thread, and ID 0 means the calling thread.
   if (getpriority(PRIO_PROCESS, 0) != (first ? ORDINARY : FIRST)) return -EPERM;
   return setpriority(PRIO_PROCESS, 0, first ? FIRST : ORDINARY) ? -errno : 0;
 }

@@ -1,13 +1,14 @@
-// Answers that leave together. Most of what an answer costs is the kernel's way of one message, so those to the same
-// client become one message of several segments (UDP_SEGMENT), which the kernel parts again late, or the client's side
-// does. Segments have one length, but for a shorter last one.
+// Coalesces responses with UDP generic segmentation offload (UDP_SEGMENT), which this file calls "joining". Most of the
+// cost of a response is its path through the kernel, so responses to the same client are sent as one message, which is
+// split into datagrams late in the send path or on the receiving side. All segments of a message have the same length,
+// except that the last may be shorter.
 //
-// The fuller the batches, the more is joined. So a worker that has just joined most of its answers waits for
-// WAIT_NANOSECONDS before it takes the next batch, as long as questions come so fast that MORE_AT_LEAST of them will come
-// meanwhile.
+// Fuller batches coalesce better. A worker that has just coalesced most of a batch therefore sleeps for
+// WAIT_NANOSECONDS before the next one, provided that the query rate predicts at least MORE_AT_LEAST new queries in
+// that time.
 //
-// Where the kernel refuses (segments longer than the path's MTU, IPsec, a device without checksums), the answers leave
-// one by one, and those to that address do so for REFUSED_SECONDS.
+// If the kernel rejects a coalesced message (segments above the path MTU, IPsec, or a device without checksum offload),
+// its responses are sent individually, and so are similar responses to that address for REFUSED_SECONDS.
 #define _GNU_SOURCE
 #include "Batch.h"
 #include <errno.h>
@@ -22,16 +23,16 @@
 #endif
 
 enum {
-  COUNT_MAX = 64,     // of a batch; the kernel takes as many segments
-  BUCKETS = 128,      // a power of two above COUNT_MAX, so that a search ends
-  OCTETS_MAX = 65507, // of one message
+  COUNT_MAX = 64,     // maximum batch size, which is also the kernel's segment limit
+  BUCKETS = 128,      // a power of two above COUNT_MAX, so that probing terminates
+  OCTETS_MAX = 65507, // maximum payload of one message
   REFUSALS = 64,
   REFUSED_SECONDS = 10,
   WAIT_NANOSECONDS = 30000,
   MORE_AT_LEAST = 4,
 };
 
-/// An address to which segments of `length` octets or more would not leave.
+/// Records that the kernel rejected segments of `length` bytes or more to an address.
 struct refusal {
   uint64_t address;
   size_t length;
@@ -41,10 +42,10 @@ struct refusal {
 struct joining {
   int count;
   bool is_full, waits, is_prompt;
-  int64_t taken_at; // when a batch with something to join was flushed last, in nanoseconds
-  // What goes the same way is a chain: its first and last slot, and for each slot the next one.
+  int64_t taken_at; // when a mostly coalesced batch was last flushed, in nanoseconds
+  // Responses with the same source and destination form a chain: a linked list of slots.
   uint8_t first[COUNT_MAX], last[COUNT_MAX], next[COUNT_MAX];
-  // Messages to send, and the slots that each consists of, one after the other.
+  // The messages to send. `order` lists the slots message by message, and `parts` counts the slots of each message.
   uint8_t order[COUNT_MAX], parts[COUNT_MAX];
   struct mmsghdr messages[COUNT_MAX];
   struct iovec iov[COUNT_MAX];
@@ -53,7 +54,7 @@ struct joining {
 };
 
 struct joining *joining_create(int fd, int count) {
-  // Kernels before 4.18 would send everything as one datagram.
+  // Probe for UDP_SEGMENT support. Kernels before 4.18 would send all segments as one datagram.
   int length = 1000, none = 0, known = 0;
   socklen_t size = sizeof known;
   if (count > COUNT_MAX || setsockopt(fd, IPPROTO_UDP, UDP_SEGMENT, &length, sizeof length) ||
@@ -68,7 +69,7 @@ struct joining *joining_create(int fd, int count) {
 
 void joining_destroy(struct joining *j) { free(j); }
 
-// MARK: waiting
+// MARK: Waiting
 
 static int64_t now(void) {
   struct timespec time;
@@ -80,7 +81,7 @@ void joining_wait(struct joining *j) {
   if (!j->waits) return;
   j->waits = false;
   if (!j->is_prompt) {
-    // Threads are woken up to 50 microseconds late, unless they ask for better.
+    // The default timer slack would wake the thread up to 50 microseconds late.
     struct timespec tick;
     if (clock_getres(CLOCK_MONOTONIC, &tick) || tick.tv_sec || tick.tv_nsec > 1000) return;
     j->is_prompt = prctl(PR_SET_TIMERSLACK, 1000, 0, 0, 0) == 0;
@@ -89,14 +90,14 @@ void joining_wait(struct joining *j) {
   if (j->is_prompt) nanosleep(&time, NULL);
 }
 
-/// Decides on the next wait, after a batch in which most answers were joined.
+/// Decides whether to sleep before the next batch. Called after a batch in which most responses were coalesced.
 static void plan_wait(struct joining *j, int count) {
   int64_t time = now(), since = time - j->taken_at;
   j->taken_at = time;
   j->waits = count < j->count && count * (int64_t)WAIT_NANOSECONDS >= MORE_AT_LEAST * since;
 }
 
-// MARK: what goes the same way
+// MARK: Grouping by destination
 
 static uint64_t load(const void *bytes, size_t offset) {
   uint64_t value;
@@ -104,7 +105,7 @@ static uint64_t load(const void *bytes, size_t offset) {
   return value;
 }
 
-/// Of an address with its port, or without. What is behind one of IPv4 is 0, as calloc and the kernel leave it.
+/// Hashes an address, with or without its port. The bytes after an IPv4 address are 0, from calloc and the kernel.
 static uint64_t hash(const struct sockaddr_storage *a, bool with_port) {
   return (load(a, with_port ? 0 : 4) ^ load(a, 8) * 3 ^ load(a, 16) * 5) * 0x9E3779B97F4A7C15;
 }
@@ -115,9 +116,9 @@ static bool is_same_way(const struct msghdr *a, const struct msghdr *b) {
          (!a->msg_controllen || !memcmp(a->msg_control, b->msg_control, a->msg_controllen));
 }
 
-/// Makes the chains; returns their number.
+/// Groups the slots into chains and returns the number of chains.
 static int chain(struct joining *j, const struct mmsghdr *tx, int count) {
-  uint8_t buckets[BUCKETS] = {0}; // numbers of chains, from 1 on
+  uint8_t buckets[BUCKETS] = {0}; // 1-based chain numbers; 0 is an empty bucket
   int chains = 0;
   for (int i = 0; i < count; i++) {
     j->next[i] = COUNT_MAX;
@@ -135,7 +136,7 @@ static int chain(struct joining *j, const struct mmsghdr *tx, int count) {
   return chains;
 }
 
-/// Writes the slots of a chain to `order`, the longest first; returns their number.
+/// Writes the slots of a chain to `order`, longest response first, and returns their number.
 static int sort(const struct joining *j, const struct iovec *iov, int chain, uint8_t *order) {
   int count = 0;
   for (uint8_t slot = j->first[chain]; slot < COUNT_MAX; slot = j->next[slot]) {
@@ -146,14 +147,14 @@ static int sort(const struct joining *j, const struct iovec *iov, int chain, uin
   return count;
 }
 
-// MARK: what the kernel refuses
+// MARK: Rejected messages
 
 static struct refusal *refusal(struct joining *j, const struct sockaddr_storage *peer, uint64_t *address) {
   *address = hash(peer, false);
   return &j->refusals[*address >> 58];
 }
 
-/// Octets that a segment to this address must be shorter than.
+/// Returns the exclusive upper limit, in bytes, on the segment length for this address.
 static size_t shorter_than(struct joining *j, const struct sockaddr_storage *peer) {
   uint64_t address;
   struct refusal *r = refusal(j, peer, &address);
@@ -166,7 +167,7 @@ static size_t shorter_than(struct joining *j, const struct sockaddr_storage *pee
 }
 
 static void note_refusal(struct joining *j, const struct sockaddr_storage *peer, size_t length, int error) {
-  // Anything else, such as a full queue, says nothing of what comes next.
+  // Other errors, such as a full queue, are transient.
   if (error != EINVAL && error != EMSGSIZE && error != EIO) return;
   uint64_t address;
   struct refusal *r = refusal(j, peer, &address);
@@ -175,9 +176,9 @@ static void note_refusal(struct joining *j, const struct sockaddr_storage *peer,
   *r = (struct refusal){address, error == EIO ? 0 : length, time.tv_sec + REFUSED_SECONDS};
 }
 
-// MARK: sending
+// MARK: Sending
 
-/// Makes one message of the first slots of `order`, as many as fit into it; returns their number.
+/// Builds one message from as many leading slots of `order` as fit, and returns their number.
 static int join(cdatagram_batch *b, int message, const uint8_t *order, int count, struct iovec *iov, size_t limit) {
   struct joining *j = b->joining;
   size_t length = b->tx_iov[order[0]].iov_len, octets = length;
@@ -203,7 +204,7 @@ static int join(cdatagram_batch *b, int message, const uint8_t *order, int count
   return parts;
 }
 
-/// Sends a message's answers by themselves, since they would not leave together.
+/// Sends the responses of a rejected coalesced message individually.
 static void part(cdatagram_batch *b, int message, const uint8_t *order, int error, cdatagram_sent *sent) {
   struct joining *j = b->joining;
   note_refusal(j, j->messages[message].msg_hdr.msg_name, b->tx_iov[order[0]].iov_len, error);

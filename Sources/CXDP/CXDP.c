@@ -1,11 +1,11 @@
 // Invariants:
-// - The memory of a socket is FRAMES frames of FRAME octets. The first RING are for questions, the others for answers.
-//   Each ring has RING places, so that none is ever too small for the frames that can be in it.
-// - A frame for questions is in the fill ring, in the receive ring, or in `taken`: the batch that is being answered,
-//   which goes back with the next cxdp_receive.
-// - A frame for answers is in `idle`, in the send ring, or in the completion ring. The last `received` of `idle` are
-//   the send slots of the batch: cxdp_receive takes no more questions than there are.
-// - Whatever a frame says of lengths is compared with what has arrived before it is used: `look`.
+// - A socket's UMEM has FRAMES frames of FRAME bytes. The first RING frames hold queries and the rest hold responses.
+//   Each ring has RING entries, so it always has room for every frame that can be in it.
+// - A query frame is in the fill ring, the receive ring or `taken`. `taken` is the batch being processed, which the
+//   next cxdp_receive returns to the kernel.
+// - A response frame is in `idle`, the send ring or the completion ring. The last `received` entries of `idle` are the
+//   batch's send slots, so cxdp_receive never takes more queries than there are idle frames.
+// - `look` checks every length field in a frame against the number of bytes received before the field is used.
 #define _GNU_SOURCE
 #include "CXDP.h"
 #include <errno.h>
@@ -31,29 +31,29 @@ enum {
   FRAME = 2048,
   RING = 1024,
   FRAMES = 2 * RING,
-  /// Before the data of an answer: room for all headers.
+  /// The space reserved for headers before a response's payload.
   HEAD = FRAME - CXDP_SEND_SIZE,
   SLACK = 64,
   ETHERNET = 14,
   IPV4 = 20,
   IPV6 = 40,
   UDP = 8,
-  /// Entries of the program's table of addresses.
+  /// The capacity of the XDP program's address map.
   ADDRESSES_MAX = 4096,
   QUEUES_MAX = 1024,
-  /// Calls that send one batch at most; the kernel takes 32 frames with each.
+  /// The maximum number of system calls to send one batch. The kernel sends up to 32 frames per call.
   KICKS_MAX = 8,
 };
 
-// MARK: the program
+// MARK: XDP program
 
-/// What the program looks up: IPv4 in its mapped form; the port in network order.
+/// The key of the address map. IPv4 addresses are IPv4-mapped, and the port is in network byte order.
 struct address_key {
   uint8_t address[16];
   uint16_t port, zero;
 };
 
-/// Calls bpf(2) with the fields in parentheses set and all others 0, which an initializer of a union does not promise.
+/// Calls bpf(2) with the given fields set and all others zeroed, which a union initializer does not guarantee.
 #define BPF(command, ...) ({                        \
     union bpf_attr a;                               \
     memset(&a, 0, sizeof a);                        \
@@ -78,15 +78,16 @@ static int set_entry(int map, const void *key, const void *value) {
 #define ADD(d, i) OP(BPF_ALU64 | BPF_ADD | BPF_K, d, 0, 0, i)
 #define CALL(f) OP(BPF_JMP | BPF_CALL, 0, 0, 0, f)
 #define MAP(d, fd) OP(BPF_LD | BPF_DW | BPF_IMM, d, BPF_PSEUDO_MAP_FD, 0, fd), OP(0, 0, 0, 0, 0)
-// Jumps, to a place that is filled in below.
+// Jump labels, which load_program resolves to offsets.
 enum { PASS = 1000, V4, LOOK };
 #define IF(op, d, i, place) OP(BPF_JMP | BPF_K | (op), d, 0, place, i)
 #define IF_REGISTER(op, d, s, place) OP(BPF_JMP | BPF_X | (op), d, s, place, 0)
 #define GO(place) OP(BPF_JMP | BPF_JA, 0, 0, place, 0)
 #define PLACE(place) OP(0xFF, 0, 0, place, 0)
 
-/// UDP over IPv4 without options and fragments, or over IPv6 without extension headers, to an address and port that is
-/// asked for, goes to the socket of its queue. All else goes on to the kernel, and so does that without a socket.
+/// Loads the XDP program. It redirects UDP packets for a registered address and port to the socket of their receive
+/// queue, unless they have IPv4 options, are fragments, or have IPv6 extension headers. All other packets, and those on
+/// a queue without a socket, pass to the kernel.
 static int load_program(int addresses, int sockets) {
   struct bpf_insn source[] = {
       COPY(6, 1),
@@ -94,7 +95,7 @@ static int load_program(int addresses, int sockets) {
       LOAD(BPF_W, 3, 1, offsetof(struct xdp_md, data_end)),
       COPY(4, 2), ADD(4, ETHERNET + IPV4 + UDP), IF_REGISTER(BPF_JGT, 4, 3, PASS),
       COPY(4, 2), ADD(4, ETHERNET + CXDP_PACKET_MAX), IF_REGISTER(BPF_JLT, 4, 3, PASS),
-      LOAD(BPF_B, 4, 2, 0), IF(BPF_JSET, 4, 1, PASS),  // to a group of hosts
+      LOAD(BPF_B, 4, 2, 0), IF(BPF_JSET, 4, 1, PASS),  // multicast or broadcast
       LOAD(BPF_H, 4, 2, 12), IF(BPF_JEQ, 4, htons(0x0800), V4), IF(BPF_JNE, 4, htons(0x86DD), PASS),
 
       COPY(4, 2), ADD(4, ETHERNET + IPV6 + UDP), IF_REGISTER(BPF_JGT, 4, 3, PASS),
@@ -137,7 +138,8 @@ static int failed(cxdp_failure *failure, const char *call) {
   return -1;
 }
 
-/// Asks for the interface's longest packet and its receive queues; drivers that do not tell have one. False with errno.
+/// Gets the interface's MTU and number of receive queues, assuming one queue if the driver does not report it. Returns
+/// false and sets errno on failure.
 static bool ask_interface(unsigned interface_index, int *longest, int *queues) {
   struct ifreq r = {0};
   int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -162,7 +164,7 @@ int cxdp_attach(cxdp_program *p, unsigned interface_index, cxdp_failure *failure
   if (!ask_interface(interface_index, &longest, &p->queues)) {
     failed(failure, "SIOCGIFMTU");
   } else if (longest < CXDP_MTU_MIN) {
-    *failure = (cxdp_failure){"its MTU is below 1280 octets", EMSGSIZE};
+    *failure = (cxdp_failure){"its MTU is below 1280 bytes", EMSGSIZE};
   } else if ((p->addresses = make_map(BPF_MAP_TYPE_HASH, sizeof(struct address_key), 1, ADDRESSES_MAX)) < 0 ||
              (p->sockets = make_map(BPF_MAP_TYPE_XSKMAP, 4, 4, QUEUES_MAX)) < 0) {
     failed(failure, "bpf(BPF_MAP_CREATE)");
@@ -197,9 +199,9 @@ int cxdp_ask(const cxdp_program *p, const uint8_t address[16], uint16_t port, in
   return done ? -errno : 0;
 }
 
-// MARK: the socket
+// MARK: Socket
 
-/// A ring that this side and the kernel write and read: `producer` and `consumer` count on for ever.
+/// A ring shared with the kernel. `producer` and `consumer` are free-running counters.
 struct ring {
   uint32_t *producer, *consumer, *flags;
   void *places;
@@ -207,7 +209,7 @@ struct ring {
   size_t size;
 };
 
-/// A question in its frame.
+/// A query and the frame that contains it.
 struct question {
   const uint8_t *frame, *data;
   int length;
@@ -232,7 +234,7 @@ static void publish(uint32_t *count, uint32_t value) { __atomic_store_n(count, v
 static bool open_ring(int fd, int option, const struct xdp_ring_offset *at, size_t place, off_t page, struct ring *r) {
   int count = RING;
   if (setsockopt(fd, SOL_XDP, option, &count, sizeof count)) return false;
-  // The offsets are there before the rings.
+  // The offsets can be queried before the rings are created, so `at` is already valid.
   size_t size = at->desc + RING * place;
   uint8_t *m = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, fd, page);
   if (m == MAP_FAILED) return false;
@@ -241,7 +243,7 @@ static bool open_ring(int fd, int option, const struct xdp_ring_offset *at, size
   return true;
 }
 
-/// The call that failed; NULL when all is well.
+/// Sets up the socket. Returns the name of the call that failed, or NULL on success.
 static const char *set_up(cxdp_socket *s, const cxdp_program *program, unsigned interface_index, unsigned queue) {
   s->memory = mmap(NULL, (size_t)FRAMES * FRAME, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
   if (s->memory == MAP_FAILED) return s->memory = NULL, "mmap";
@@ -255,11 +257,11 @@ static const char *set_up(cxdp_socket *s, const cxdp_program *program, unsigned 
       !open_ring(s->fd, XDP_UMEM_COMPLETION_RING, &at.cr, 8, (off_t)XDP_UMEM_PGOFF_COMPLETION_RING, &s->completion) ||
       !open_ring(s->fd, XDP_RX_RING, &at.rx, sizeof(struct xdp_desc), XDP_PGOFF_RX_RING, &s->receive) ||
       !open_ring(s->fd, XDP_TX_RING, &at.tx, sizeof(struct xdp_desc), XDP_PGOFF_TX_RING, &s->send))
-    return "rings of AF_XDP";
+    return "mmap(AF_XDP rings)";
   for (uint64_t i = 0; i < RING; i++) ((uint64_t *)s->fill.places)[i] = i * FRAME, s->idle[i] = (RING + i) * FRAME;
   s->idle_count = RING;
   publish(s->fill.producer, RING);
-  // The kernel falls back to copies by itself, but for programs that the driver does not run.
+  // The kernel falls back to copy mode automatically, except in generic XDP mode, where it must be requested.
   struct sockaddr_xdp place = {.sxdp_family = AF_XDP, .sxdp_ifindex = interface_index, .sxdp_queue_id = queue,
                                .sxdp_flags = (uint16_t)(XDP_USE_NEED_WAKEUP | (program->is_native ? 0 : XDP_COPY))};
   if (bind(s->fd, (struct sockaddr *)&place, sizeof place)) return "bind(AF_XDP)";
@@ -299,12 +301,12 @@ uint64_t cxdp_lost(const cxdp_socket *s) {
   return counts.rx_dropped + counts.rx_ring_full + __atomic_load_n(&s->refused, __ATOMIC_RELAXED);
 }
 
-// MARK: packets
+// MARK: Packets
 
 static unsigned number(const uint8_t *p) { return (unsigned)p[0] << 8 | p[1]; }
 static void put(uint8_t *p, unsigned value) { p[0] = (uint8_t)(value >> 8), p[1] = (uint8_t)value; }
 
-/// Adds octets to a sum for the Internet checksum (RFC 1071), which does not depend on the order of octets.
+/// Adds bytes to a running Internet checksum (RFC 1071), which is independent of byte order.
 static uint64_t add(uint64_t sum, const uint8_t *p, int length) {
   uint32_t word;
   for (; length >= 4; p += 4, length -= 4) memcpy(&word, p, 4), sum += word;
@@ -318,13 +320,13 @@ static uint16_t fold(uint64_t sum) {
   return (uint16_t)sum;
 }
 
-/// Of the pseudo header: addresses, protocol, and the length of the datagram.
+/// Returns the checksum sum of the pseudo header: the addresses, protocol and datagram length.
 static uint64_t pseudo(const uint8_t *ip, bool is_ipv6, int length) {
   uint64_t sum = (uint64_t)htons(IPPROTO_UDP) + htons((uint16_t)length);
   return is_ipv6 ? add(sum, ip + 8, 32) : add(sum, ip + 12, 8);
 }
 
-/// Addresses that no packet from outside has: the kernel, too, drops what says so.
+/// Returns whether the source address is valid for an external packet. The kernel drops the other ones too.
 static bool is_foreign(const uint8_t *ip, bool is_ipv6) {
   if (!is_ipv6) return ip[12] != 0 && ip[12] != 127 && ip[12] < 224;
   struct in6_addr a;
@@ -333,10 +335,10 @@ static bool is_foreign(const uint8_t *ip, bool is_ipv6) {
          !IN6_IS_ADDR_V4MAPPED(&a);
 }
 
-/// Finds the question in a frame; false when the kernel would not have taken it either.
+/// Validates a frame and locates its query. Returns false if the kernel would have dropped the packet too.
 ///
-/// Nobody has looked at checksums before: a network card says what it found to the kernel alone. Packets of this
-/// machine that never were on a wire have only the pseudo header's sum in them.
+/// Checksums must be verified here, because the network card reports its result only to the kernel stack. Packets that
+/// originate on this host carry only the pseudo-header sum, which is also accepted.
 static bool look(const uint8_t *frame, int arrived, struct question *q) {
   const uint8_t *ip = frame + ETHERNET;
   if (arrived < ETHERNET + IPV4 + UDP) return false;
@@ -379,9 +381,9 @@ void cxdp_ends(const cxdp_socket *s, int slot, int is_mapped, struct sockaddr_st
   }
 }
 
-// MARK: a batch
+// MARK: Batches
 
-/// Gives the last batch's frames back to the kernel, and takes those whose answers have left.
+/// Returns the previous batch's frames to the kernel, and reclaims the frames of responses that have been sent.
 static void turn_over(cxdp_socket *s) {
   uint32_t at = *s->fill.producer;
   for (int i = 0; i < s->taken_count; i++) ((uint64_t *)s->fill.places)[at++ % RING] = s->taken[i];
@@ -400,11 +402,11 @@ int cxdp_receive(cxdp_socket *s) {
   turn_over(s);
   uint32_t at = *s->receive.consumer, end = kernels(s->receive.producer);
   if (at == end || !s->idle_count) {
-    // Without room for answers it goes on when some have left.
+    // Wait for queries or, if no response frame is free, briefly for sends to complete.
     struct pollfd wait = {.fd = s->fd, .events = at == end ? POLLIN : 0};
     int ready = poll(&wait, 1, at == end ? 200 : 1);
     if (ready < 0) return -errno;
-    // When the interface goes, the kernel says so once, and wakes nobody.
+    // When the interface is removed, the kernel reports the error only once and does not wake poll.
     socklen_t length = sizeof s->broken;
     if ((!ready || wait.revents != POLLIN) && getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &s->broken, &length))
       s->broken = errno;
@@ -439,7 +441,7 @@ void cxdp_stage(cxdp_socket *s, int slot, int from, int length) {
   uint8_t *udp = cxdp_send_bytes(s, slot) - UDP, *ip = udp - header, *frame = ip - ETHERNET;
   memcpy(frame, asked + 6, 6), memcpy(frame + 6, asked, 6), memcpy(frame + 12, asked + 12, 2);
   asked += ETHERNET;
-  // Answers are no longer than what arrives everywhere, and are not to be cut into fragments (RFC 9715).
+  // Responses are small enough to need no fragmentation, so IPv4 sets Don't Fragment (RFC 9715).
   static const uint8_t ipv4[12] = {0x45, 0, 0, 0, 0, 0, 0x40, 0, 64, IPPROTO_UDP};
   static const uint8_t ipv6[8] = {0x60, 0, 0, 0, 0, 0, IPPROTO_UDP, 64};
   if (q->is_ipv6) {
@@ -454,7 +456,7 @@ void cxdp_stage(cxdp_socket *s, int slot, int from, int length) {
   memcpy(udp, asked + header + 2, 2), memcpy(udp + 2, asked + header, 2);
   put(udp + 4, (unsigned)datagram), put(udp + 6, 0);
   uint16_t check = (uint16_t)~fold(add(pseudo(ip, q->is_ipv6, datagram), udp, datagram));
-  // 0 would mean that there is none.
+  // A UDP checksum of 0 means "no checksum".
   if (!check) check = 0xFFFF;
   memcpy(udp + 6, &check, 2);
   uint32_t all = (uint32_t)(ETHERNET + header + datagram);

@@ -1,26 +1,26 @@
 import RegistryStore
 
-/// How a source is, for people and for metrics.
+/// A source's status, for the status pages and metrics.
 package struct CatalogAccount: Sendable {
     package var source: String
     /// `connecting`, `connected`, `lost`.
     package var state: String
-    /// Why the source is away, or the store takes nothing; empty when all is well.
+    /// Why the source is unreachable or the store rejects writes; empty if there is no problem.
     package var problem: String
-    /// Whether it is this node that writes what the source has, and no other one.
+    /// Whether this node writes the source's instances to the registry.
     package var isWriter: Bool
-    /// Unix milliseconds of the last list; nil before the first.
+    /// The time of the last listing in Unix milliseconds; nil before the first.
     package var listedAt: Int64?
-    /// What it lists: containers, files.
+    /// The number of objects that the source lists, such as containers or files.
     package var things: Int
-    /// Registrations that follow from them.
+    /// The number of registrations derived from those objects.
     package var registrations: Int
-    /// Entries of the registry that this node sees there.
+    /// The number of registry entries from this source that have this node as a witness.
     package var entries: Int
-    /// What its owner should know: what is left out, refused, or taken by others.
+    /// Warnings about instances that were skipped, rejected or overridden.
     package var complaints: [String]
     package var counters: [(name: String, value: Int, help: String)]
-    /// Whether the server has waited for it long enough: its first list is in the registry, or does not come.
+    /// Whether startup can stop waiting: the first listing has been written, or has failed or stalled.
     package var isSettled: Bool
     /// Whether missing names get SERVFAIL because no node has loaded the source yet.
     package var awaitsInitialLoad: Bool

@@ -1,13 +1,14 @@
 import Basics
 import RegistryStore
 
-/// What is known of a source, and what is to be done about it. Pure: news, refusals, the time and chance go in.
+/// The state machine that tracks a source and decides what to write. It does no I/O: events, store errors, time and
+/// randomness are inputs.
 struct CatalogCore: Sendable {
     enum Phase: String, Sendable {
-        /// Not asked yet, or asked and not answered.
+        /// The first listing has not arrived yet.
         case connecting
         case connected
-        /// It is away. What it brought stays.
+        /// The source is unreachable. Its entries stay in the registry.
         case lost
     }
 
@@ -15,10 +16,10 @@ struct CatalogCore: Sendable {
         var lists = 0
         var events = 0
         var losses = 0
-        /// Entries written and deleted; renewals are not among them.
+        /// Entries written and deleted, excluding renewals.
         var writes = 0
         var refusals = 0
-        /// Groups of changes that somebody else was faster than.
+        /// Batches that lost a race with a concurrent write.
         var races = 0
     }
 
@@ -30,33 +31,34 @@ struct CatalogCore: Sendable {
 
     let rules: CatalogRules
     private(set) var phase = Phase.connecting
-    /// Why the source is away; empty when it is not.
+    /// Why the source is unreachable; empty if it is connected.
     private(set) var problem = ""
-    /// Why the store takes nothing; empty when it does.
+    /// Why the store rejects writes; empty if it accepts them.
     var storeProblem = ""
     private(set) var things: [String: CatalogReading] = [:]
     /// Unix milliseconds; nil before the first list.
     private(set) var listedAt: Int64?
-    /// Nil before the first list: then nothing is known of what there should be.
+    /// The desired registrations; nil before the first listing.
     private(set) var wanted: [CatalogKey: CatalogItem]?
-    /// What changed in the list and is not in the registry yet.
+    /// Instances that changed in the source and have not been written yet.
     private(set) var fresh: Set<CatalogKey> = []
     /// Instances that the source does not list, but whose entries stay (`CatalogReading.kept`).
     private var retained: Set<CatalogKey> = []
     /// Instances that left the list and may still be in the registry. Tracked only while this node is the writer.
     private var removed: Set<CatalogKey> = []
-    /// Registrations whose ids somebody else has.
+    /// Registrations whose IDs are in use by a client or another source.
     private(set) var taken: [CatalogKey] = []
     private(set) var complaints: [String] = []
     private var refusals: [CatalogKey: Refusal] = [:]
     private var pauses: RetryPauses
     private var connectedAt: Int64?
-    /// When the source was lost that had been there.
+    /// When an established connection to the source was last lost.
     private var lostAt: Int64?
-    /// How often the source was asked to tell all, and which time the last list is of.
+    /// The current session. Each call of `CatalogSource.follow` is one session; `listedSession` produced the latest
+    /// listing.
     private var session = 0
     private var listedSession = 0
-    /// While this session was the present one, others wrote what they saw. What was listed then may be older than that.
+    /// The latest session during which other nodes may have written. Its listing may be older than their writes.
     private var foreignSession = -1
     /// The latest session whose list has been written to the registry completely.
     private var writtenSession: Int?
@@ -68,12 +70,12 @@ struct CatalogCore: Sendable {
     private(set) var isUnreachable = false
     /// When this node last checked which nodes have the source.
     private var lastMemberCheck: Int64?
-    /// Whether it is this node that writes; nil before anybody knows.
+    /// Whether this node is the writer; nil until that is determined.
     private(set) var isWriter: Bool?
     private var nextRenewal = Int64.min
-    /// Grows with every list and event.
+    /// Incremented by every listing and event.
     private var newsCount = 0
-    /// What the registry and the news were when nothing was left to be written.
+    /// The registry's change count and `newsCount` when the difference was last empty.
     private var rest: (catalogChanges: Int, newsCount: Int)?
     var counters = Counters()
 
@@ -96,14 +98,14 @@ struct CatalogCore: Sendable {
             problem = ""
         case .one(let id, let thing):
             counters.events += 1
-            // Without a list nobody knows what else there is; one is coming.
+            // Ignore events before the first listing, which will include them.
             guard wanted != nil else { return }
             things[id] = thing
         }
         settleWanted()
     }
 
-    /// The source broke off. Returns the milliseconds until it is asked again.
+    /// Records that the source failed. Returns the retry delay in milliseconds.
     mutating func lose(_ fault: CatalogFault, now: Moment, random: inout some RandomNumberGenerator) -> Int64 {
         let use = connectedAt.map { now.monotonic - $0 } ?? 0
         connectedAt = nil
@@ -116,19 +118,19 @@ struct CatalogCore: Sendable {
         return max(fault.pause, pauses.next(afterUse: use, random: &random))
     }
 
-    /// The time until the next list, so chosen that nodes do not ask at one moment.
+    /// Returns the milliseconds until the next full listing, with jitter so that nodes do not list at the same time.
     func relistTime(random: inout some RandomNumberGenerator) -> Int64 {
         let tenth = rules.relist / 10
         return rules.relist + Int64.random(in: -tenth...tenth, using: &random)
     }
 
-    // MARK: Nodes that see the same
+    // MARK: Shared sources
 
-    /// The source is asked to tell all.
+    /// Records that a new full listing was requested.
     mutating func beginSession() { session += 1 }
 
-    /// Whether this node can say what the source has. Short breaks do not count, or else the writer would be another
-    /// one after each.
+    /// Whether this node can reach the source. Short outages are ignored so that the writer does not change after each
+    /// one.
     func hasSource(now: Int64) -> Bool {
         guard !isUnreachable else { return false }
         return phase == .connected || lostAt.map { phase == .lost && now - $0 < rules.breakTime } ?? false
@@ -168,10 +170,10 @@ struct CatalogCore: Sendable {
     /// Allows only renewals until the source has been listed again. A list that is being fetched is not interrupted.
     mutating func markListOutdated() { if wanted != nil { foreignSession = max(foreignSession, listedSession) } }
 
-    /// Whether these members make another node the writer than before.
+    /// Whether this member list changes this node's writer role.
     func isNews(_ members: [String]) -> Bool { isWriter != rules.scope.isWriter(rules.node, among: members) }
 
-    /// Says who has the source, of which follows who writes.
+    /// Updates the writer role from the nodes that can reach the source.
     mutating func take(_ members: [String]) {
         let isFirst = isWriter == nil
         let isWriter = rules.scope.isWriter(rules.node, among: members)
@@ -182,11 +184,11 @@ struct CatalogCore: Sendable {
         if !isWriter { removed = [] }
     }
 
-    /// Whether others may have written what they saw later than this node saw its list. Who takes over lists anew
-    /// before it changes anything: what the one before it wrote last would vanish for a moment.
+    /// Whether other nodes may have written newer data than this node's listing. A new writer must list again before it
+    /// changes anything, or it would briefly undo the previous writer's last changes.
     var isOutdated: Bool { listedSession <= foreignSession }
 
-    /// Whether the next list is to be made at once.
+    /// Whether a new listing is needed immediately.
     var needsList: Bool { isWriter == true && session <= foreignSession }
 
     private mutating func settleWanted() {
@@ -229,18 +231,18 @@ struct CatalogCore: Sendable {
 
     // MARK: The registry
 
-    /// Whether a difference would be empty, for nothing has happened since the last one was.
+    /// Whether the comparison can be skipped because nothing changed since the last empty difference.
     ///
-    /// - Parameter catalogChanges: `Registry.catalogChanges`, read before the entries are.
+    /// - Parameter catalogChanges: `Registry.catalogChanges`, read before the entries.
     func isAtRest(_ catalogChanges: Int, now: Int64) -> Bool {
-        // What others have may be free, and what was refused may be due.
+        // A conflicting ID may have become free, and a rejected instance may be due for a retry.
         guard let rest, taken.isEmpty, refusals.isEmpty, now < nextRenewal else { return false }
         return rest == (catalogChanges, newsCount)
     }
 
-    /// What is to be written now.
+    /// Returns the changes to write now.
     ///
-    /// - Parameter find: as for `CatalogDifference.compare`.
+    /// - Parameter find: See `CatalogDifference.compare`.
     func difference(
         _ layout: KeyLayout, owned: [Entry], now: Int64, writesWhole: Bool = false, find: (CatalogItem) -> Entry?
     ) -> CatalogDifference {
@@ -254,7 +256,7 @@ struct CatalogCore: Sendable {
         return difference
     }
 
-    /// The registry has all that an earlier state of this value wanted, but for what was refused.
+    /// Records that the difference computed from the snapshot `earlier` has been written, except for rejected changes.
     mutating func settled(
         _ difference: CatalogDifference, of earlier: CatalogCore, _ catalogChanges: Int, at time: Int64
     ) {
@@ -269,21 +271,21 @@ struct CatalogCore: Sendable {
         if time >= nextRenewal { nextRenewal = time + rules.renewal }
     }
 
-    /// A change is in the registry.
+    /// Records a successful write.
     mutating func wrote(_ change: CatalogDifference.Change) {
         storeProblem = ""
         refusals[change.key] = nil
         if !change.isRenewal { counters.writes += 1 }
     }
 
-    /// The registry will not take a change, whenever it is asked.
+    /// Records that the store rejected a change for a reason that an immediate retry cannot fix.
     mutating func refused(_ item: CatalogItem?, _ key: CatalogKey, _ reason: String, now: Int64) {
         counters.refusals += 1
         guard let item else { return }
         refusals[key] = Refusal(item: item, reason: reason, until: now + rules.refusalTime)
     }
 
-    /// What the registry refused, and why.
+    /// One warning for each rejected instance, with the reason.
     var refusalLines: [String] {
         let present = refusals.filter { key, refusal in wanted?[key] == refusal.item }
         return present.sorted { $0.key < $1.key }.map { key, refusal in

@@ -1,31 +1,32 @@
 import RegistryStore
 
-/// What has to be written so that the registry has what a source lists. Pure: the list and the entries go in, wishes
-/// come out, each guarded by the revision of the entry that it was made from.
+/// Computes the writes that make the registry match a source's listing. It does no I/O. Each intent is conditional on
+/// the revision of the entry that it was computed from.
 struct CatalogDifference {
-    /// One registration's wishes, which belong together.
+    /// The intents for one registration, which are applied together.
     struct Change {
         let key: CatalogKey
         let intents: [Intent]
-        /// Only the lease begins anew.
+        /// Whether the change only renews the lease.
         var isRenewal = false
     }
 
     let rules: CatalogRules
     let layout: KeyLayout
-    /// Whether a batch may write one registration only, whose value is given: then renewals have theirs, too.
+    /// Whether the store accepts only one registration per batch and needs its value. Renewals then include the value
+    /// too.
     var writesWhole = false
 
-    /// Namespaces of which the source cannot say now what they have: nothing is taken away there.
+    /// Namespaces that the source cannot currently read. Nothing is deleted from them.
     var unknown: Set<Namespace> = []
-    /// Registrations that stay although the source lists nothing for them.
+    /// Registrations that are retained although the source does not list them.
     var kept: Set<CatalogKey> = []
 
     private(set) var changes: [Change] = []
-    /// Registrations that are not written, for somebody else has their ids.
+    /// Registrations that are skipped because a client or another source uses their IDs.
     private(set) var taken: [CatalogKey] = []
 
-    /// So many names stand in an entry at most; further nodes that see the same only renew it.
+    /// The maximum number of witnesses (nodes that see the instance) recorded in an entry. Further nodes only renew it.
     static let witnessesMax = 3
 
     init(rules: CatalogRules, layout: KeyLayout, writesWhole: Bool = false) {
@@ -36,13 +37,15 @@ struct CatalogDifference {
 
     private var witness: String { rules.witness }
 
+    /// Compares the listing with the registry's entries and fills `changes` and `taken`.
+    ///
     /// - Parameters:
-    ///   - wanted: what the source lists; nil before its first list, when nothing but renewals is due.
-    ///   - fresh: what has changed in the list. Where nodes have different things under one id, the last change counts.
-    ///   - refused: what the store does not take. An entry from before stays as it is.
-    ///   - owned: the entries that this witness sees, as the store has them, and those of others that it replaces.
-    ///   - renews: whether leases are to begin anew.
-    ///   - find: looks for who has the id or the key of an item, where none of them does.
+    ///   - wanted: The source's listing; nil before the first one, when only renewals are produced.
+    ///   - fresh: The instances that changed in the listing. If nodes disagree about an ID, the last change wins.
+    ///   - refused: The instances that the store rejected. Their existing entries are not changed.
+    ///   - owned: The stored entries that have this witness, plus other entries that the source replaces.
+    ///   - renews: Whether to renew leases.
+    ///   - find: Looks up the entry with an item's ID or key when it is not in `owned`.
     mutating func compare(
         _ wanted: [CatalogKey: CatalogItem]?, fresh: Set<CatalogKey>, refused: Set<CatalogKey>, owned: [Entry],
         renews: Bool, find: (CatalogItem) -> Entry?
@@ -61,7 +64,7 @@ struct CatalogDifference {
             }
             compare(item, key, with: entry, isFresh: fresh.contains(key), renews: renews)
         }
-        // What is new comes before what goes: a service that moves is never without an instance.
+        // Puts come before deletes, so a service that moves always has an instance.
         changes.sort { $0.key < $1.key }
         taken.sort()
         for (key, entry) in known.sorted(by: { $0.key < $1.key }) {
@@ -91,10 +94,10 @@ struct CatalogDifference {
         }
     }
 
-    /// Who joins pushes out the one that joined first: it may be gone for good.
+    /// Adds this witness. A full list drops its oldest witness, which may be gone permanently.
     private func joined(_ others: [String]) -> [String] { [witness] + others.prefix(Self.witnessesMax - 1) }
 
-    /// The witness does not see it any more. The last one takes it out.
+    /// Removes this witness from the entry, and deletes the entry if it was the last one.
     private mutating func leave(_ entry: Entry, _ key: CatalogKey) {
         let others = entry.catalogOrigin?.witnesses.filter { $0 != witness } ?? []
         if let registration = entry.registration, !others.isEmpty {
@@ -114,7 +117,7 @@ struct CatalogDifference {
         var guarded: [Precondition] = [entry.map { .modRevision($0.modRevision) } ?? .absent]
         var intents: [Intent] = []
         if let entry, entry.key != place {
-            // It has another service now, and so another key.
+            // The service name changed, so the key changes too.
             intents.append(.delete(namespace: entry.namespace, key: entry.key, preconditions: guarded))
             guarded = writesWhole ? [] : [.absent]
         }
@@ -152,7 +155,8 @@ extension InstanceAttributes {
 }
 
 extension Registration {
-    /// Whether both say the same, whoever wrote them. What an external store gives back may differ in what is not said.
+    /// Whether both registrations have the same content, ignoring their origin. An external store may return different
+    /// values for fields that are not serialized.
     fileprivate func says(_ other: Registration) -> Bool {
         if let a = instance, let b = other.instance, a.says(b) {
             var (plain, otherPlain) = (self, other)

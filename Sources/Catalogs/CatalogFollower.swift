@@ -2,14 +2,14 @@ package import Logging
 package import RegistryStore
 import Synchronization
 
-/// Follows one source and keeps the registry as it says: the only one who writes what catalogs bring.
+/// Follows one source and keeps the registry in sync with it. All entries from sources are written by this type.
 ///
-/// `CatalogCore` and `CatalogDifference` decide; this is what waits, asks and writes.
+/// `CatalogCore` and `CatalogDifference` make the decisions; this type runs the timers and the I/O.
 package final class CatalogFollower: Sendable {
-    /// Time as the follower needs it. Tests give a virtual one.
+    /// The follower's clock and timer. Tests use virtual time.
     package struct Time: Sendable {
         let clock: RegistryClock
-        /// Returns after so many milliseconds, or when the task is cancelled.
+        /// Returns after the given milliseconds, or when the task is cancelled.
         let sleep: @Sendable (Int64) async -> Void
 
         package init(clock: RegistryClock, sleep: @escaping @Sendable (Int64) async -> Void) {
@@ -18,15 +18,15 @@ package final class CatalogFollower: Sendable {
         }
 
         package static func system(_ clock: RegistryClock) -> Time {
-            // Cut short when the task is cancelled, which every caller looks at.
+            // Only cancellation throws, and every caller checks for it.
             Time(clock: clock) { try? await Task.sleep(for: .milliseconds($0)) }
         }
     }
 
     private enum End {
-        /// The source has told all.
+        /// The source finished its listing and has no event stream.
         case told
-        /// It is time for the next list.
+        /// The next full listing is due.
         case due
         case lost(CatalogFault)
     }
@@ -46,25 +46,25 @@ package final class CatalogFollower: Sendable {
     private let logger: Logger
     private let core: Mutex<CatalogCore>
     private let isSettled = Atomic<Bool>(false)
-    /// When the registry was complete for the first time; the least number before that.
+    /// When the registry first finished its initial sync; `Int64.min` before that.
     private let completeAt = Atomic<Int64>(.min)
-    /// When this node last changed an entry; the least number before that.
+    /// When this node last changed an entry; `Int64.min` before that.
     private let lastWriteAt = Atomic<Int64>(.min)
-    /// Ends a wait of the writer. Any number of wishes are one.
+    /// Wakes the write loop. Pending wake-ups are coalesced.
     private let wishes: AsyncStream<Void>
     private let wish: AsyncStream<Void>.Continuation
-    /// Ends the wait for the next list.
+    /// Interrupts the wait for the next listing.
     private let listWish = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
-    /// How often changes are tried again at once when others change the same entries.
+    /// The maximum number of immediate attempts when writes conflict with concurrent changes.
     private static let attemptsMax = 5
 
     /// - Parameters:
-    ///   - isComplete: whether the registry has what other nodes have. Until it was so once, nothing is written: it
-    ///     would go over what they know of the same things.
-    ///   - members: for sources that several nodes share: is told whether this node has the source now, and returns the
-    ///     nodes that have it, where none has those that follow it, and nobody where this node is alone.
-    ///   - initialLoad: is notified when the source has been loaded once; nil if nothing depends on that.
+    ///   - isComplete: Whether the registry has synced with the other nodes. Nothing is written until this has been
+    ///     true once, to avoid overwriting their entries for the same instances.
+    ///   - members: For shared sources. Takes whether this node can reach the source, and returns the nodes that can.
+    ///     If none can, it returns the nodes that follow the source. It returns no nodes on a standalone server.
+    ///   - initialLoad: Notified when the source has been loaded once; nil if nothing depends on that.
     package init<Source: CatalogSource>(
         _ source: Source, _ rules: CatalogRules, registry: Registry, writer: any RegistryWriter, time: Time,
         isComplete: @escaping @Sendable () -> Bool = { true },
@@ -87,8 +87,7 @@ package final class CatalogFollower: Sendable {
         (wishes, wish) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    /// Follows the source until the task is cancelled. What it brought stays in the registry: a server that starts
-    /// again finds it as it was.
+    /// Follows the source until the task is cancelled. Its entries stay in the registry, so they survive a restart.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.followSource() }
@@ -143,14 +142,14 @@ package final class CatalogFollower: Sendable {
                     }
                     return pause
                 }
-                // A server that starts does not wait for a source that is away.
+                // Startup does not wait for an unreachable source.
                 isSettled.store(true, ordering: .releasing)
                 await time.sleep(pause)
             }
         }
     }
 
-    /// Follows the source until it has told all, breaks, or is to be listed anew.
+    /// Follows the source until it finishes, fails, or the next full listing is due.
     private func session(_ relist: Int64) async -> End {
         let hasOtherWriters = core.withLock { core in
             core.beginSession()
@@ -172,7 +171,7 @@ package final class CatalogFollower: Sendable {
                 return .due
             }
             let end = await group.next() ?? .told
-            // The other one ends as well before the next session begins, so that no old news follows new one.
+            // Both tasks finish before the next session begins, so stale events never follow newer ones.
             group.cancelAll()
             return end
         }
@@ -197,7 +196,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    /// Returns after so many milliseconds, or when a list is needed at once.
+    /// Returns after the given milliseconds, or earlier if a listing is needed immediately.
     private func waitForList(_ milliseconds: Int64) async {
         let (wishes, wish) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         listWish.withLock { $0 = wish }
@@ -230,10 +229,10 @@ package final class CatalogFollower: Sendable {
 
     // MARK: The registry
 
-    /// Between two looks whether the registry is complete at last.
+    /// Milliseconds between checks for the registry's initial sync.
     private static let shortPause: Int64 = 250
 
-    /// Whether the registry can be compared with a list: a copy that was not read yet has nothing to compare.
+    /// Whether the registry has loaded its initial state and can be compared with a listing.
     private var canWrite: Bool {
         guard writer.hasContent else { return false }
         if completeAt.load(ordering: .acquiring) != .min { return true }
@@ -242,11 +241,10 @@ package final class CatalogFollower: Sendable {
         return true
     }
 
-    /// Between two looks who else has the source.
+    /// Milliseconds between checks of which nodes can reach the source.
     private static let memberPause: Int64 = 1_000
 
-    /// Returns when the registry is to be looked at again: after some time, or when the writing has passed to or from
-    /// this node.
+    /// Returns when the next comparison is due, or when this node gains or loses the writer role.
     private func waitForLook() async {
         let clock = time.clock
         let end = clock.monotonicMilliseconds() + (canWrite ? rules.check : Self.shortPause)
@@ -257,7 +255,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    /// The nodes that have the source; nil where each has its own, and while the registry is not complete.
+    /// The nodes that can reach the source; nil for a per-node source and before the initial sync.
     private var sharers: [String]? {
         guard rules.scope != .node, canWrite else { return nil }
         let now = time.clock.monotonicMilliseconds()
@@ -277,7 +275,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    /// Writes what the registry lacks.
+    /// Writes the difference between the listing and the registry.
     private func settle() async {
         guard canWrite else { return }
         checkInitialLoad()
@@ -287,7 +285,7 @@ package final class CatalogFollower: Sendable {
             return (core.isWriter == true, core.needsList)
         }
         guard isWriter else {
-            // Another node sees to it.
+            // Another node is the writer.
             return isSettled.store(true, ordering: .releasing)
         }
         if needsList { listWish.withLock { _ = $0?.yield() } }
@@ -317,7 +315,7 @@ package final class CatalogFollower: Sendable {
         }
     }
 
-    /// Registrations of others that the source's stand for.
+    /// Returns the client registrations that the source's instances replace.
     private func replaced(_ core: CatalogCore) -> [Entry] {
         guard let replaces = rules.replaces, let wanted = core.wanted else { return [] }
         let isReplaced = replaces(Array(wanted.values))
@@ -334,13 +332,14 @@ package final class CatalogFollower: Sendable {
 
     private enum Outcome {
         case done
-        /// Somebody else changed an entry meanwhile: the difference is another one now.
+        /// An entry changed concurrently, so the difference must be recomputed.
         case overtaken
-        /// The store takes nothing now.
+        /// The store is not accepting writes.
         case unavailable
     }
 
-    /// - Parameter size: changes in a group. One that fails again and again must not keep the others out.
+    /// - Parameter size: The number of changes per batch. Retries use 1, so a change that keeps failing does not block
+    ///   others.
     private func write(_ difference: CatalogDifference, _ core: CatalogCore, size: Int) async -> Outcome {
         let size = writer.takesSingleWrites ? 1 : size
         var outcome = Outcome.done
@@ -387,7 +386,7 @@ package final class CatalogFollower: Sendable {
         case .invalid, .limitExceeded: break
         }
         guard group.count == 1, let change = group.first else {
-            // One that is refused must not keep the others out.
+            // Retry one by one, so that a rejected change does not block the others.
             var outcome = Outcome.done
             for place in group.indices {
                 switch await apply(group[place...place], core) {
@@ -407,7 +406,7 @@ package final class CatalogFollower: Sendable {
 }
 
 extension RegistryError {
-    /// Why a registration is refused whenever it is tried.
+    /// The reason for a permanent rejection, for logs.
     fileprivate var shortText: String {
         switch self {
         case .invalid(let field, let value, let expected): "\(field) is \"\(value)\", expected \(expected)"

@@ -1,37 +1,37 @@
 package import Basics
 package import RegistryStore
 
-/// How a source is followed, and how long what it brought lives without it. Times are milliseconds.
+/// Settings for following a source and for the lifetime of its entries. Times are in milliseconds.
 package struct CatalogRules: Sendable {
-    /// `files`, `docker`: in the entries, and for people.
+    /// The source's name, such as `files` or `docker`. It is stored in entries and shown to users.
     package var source: String
     /// This node's name in the cluster.
     package var node: String
     package var scope: CatalogScope
     /// Whether other nodes may follow the same source and write to the same external store without coordination.
     package var sharesStore = false
-    /// How long an entry stays when no node that sees it runs any more: nobody renews its lease then. As long as one
-    /// runs, the entry stays also while the source itself is away.
+    /// How long an entry outlives the last node that renews it. While such a node runs, the entry stays even if the
+    /// source is unreachable.
     package var lease: Int64
-    /// Between two renewals of what it brought: a third of the lease, so that two attempts may fail.
+    /// The interval between lease renewals: a third of the lease, so that two attempts may fail.
     package var renewal: Int64
-    /// After so long all is listed anew, give or take a tenth.
+    /// The interval between full listings, with 10% jitter.
     package var relist: Int64 = 600_000
-    /// Between two looks whether the registry still has what it should.
+    /// The interval between comparisons of the registry with the listing.
     package var check: Int64 = 10_000
     /// The server becomes ready without the first list once that list has made no progress for this long.
     package var patience: Int64 = 10_000
-    /// A node that lacks the source for so long leaves the writing to others that have it.
+    /// A node that cannot reach the source for this long hands the writer role to a node that can.
     package var breakTime: Int64 = 5_000
     package var pauses = RetryPauses(first: 250, longest: 30_000, goodUse: 60_000)
-    /// Registrations of one source; what is more, in the order of the things' ids, is left out and told of.
+    /// The maximum number of registrations from one source. The excess, in object ID order, is skipped with a warning.
     package var itemsMax = 100_000
-    /// Picks, knowing what the source lists, which registrations of others it replaces: they are deleted when its own
-    /// are there. Nil: none.
+    /// Given the listing, returns a predicate for the client registrations that the source replaces. They are deleted
+    /// after the source's own are written. Nil replaces nothing.
     package var replaces: (@Sendable (_ listed: [CatalogItem]) -> @Sendable (InstanceAttributes) -> Bool)?
-    /// Things whose registration the store refused are tried again after so long.
+    /// The delay before retrying a registration that the store rejected.
     package var refusalTime: Int64 = 600_000
-    /// Changes that are written at once: an external store takes few.
+    /// The maximum number of changes per batch. External stores accept only small transactions.
     package var groupMax = 32
 
     package init(source: String, node: String, scope: CatalogScope = .node, lease: Int64) {
@@ -42,6 +42,6 @@ package struct CatalogRules: Sendable {
         renewal = lease / 3
     }
 
-    /// By whom the registry knows what this node brings.
+    /// The name under which this node's entries are recorded in their origin.
     var witness: String { scope.witness(node) }
 }

@@ -1,28 +1,27 @@
 import Basics
 
-/// Who writes what a source lists, where a cluster has several nodes: decided by every node for itself, from the list
-/// of members alone.
+/// Determines which cluster node writes a source's instances. Each node decides independently from the member list.
 package enum CatalogScope: Hashable, Sendable {
-    /// Each node looks at things of its own, like its Docker or its files, and writes what it sees. What several nodes
-    /// see is one registration, which stays until none of them does.
+    /// Each node has its own source, such as its Docker engine or files, and writes what it sees. An instance that
+    /// several nodes see is one registration, which stays until none of them sees it.
     case node
-    /// All nodes look at the same, which has this name. One of them writes, and when it is gone the next one.
+    /// All nodes follow the same named source. One node writes, and another takes over if it fails.
     case shared(String)
 
-    /// By whom the registry knows the entries of a node.
+    /// Returns the name that is recorded in the origin of a node's entries.
     func witness(_ node: String) -> String {
         if case .shared(let name) = self { name } else { node }
     }
 
-    /// Whether a node is the one to write.
+    /// Returns whether `node` is the writer.
     ///
-    /// - Parameter members: the nodes that have this source now; none: there are no others that could. Nodes that see
-    ///   different members for a moment may both write, which does no harm: they write the same.
+    /// - Parameter members: The nodes that can reach the source; empty on a standalone server. Nodes with different
+    ///   member lists may both write briefly, which is harmless because they write the same data.
     func isWriter(_ node: String, among members: [String]) -> Bool {
         guard case .shared(let name) = self, !members.isEmpty else { return true }
         guard members.contains(node) else { return false }
-        // The highest of hashes wins (rendezvous hashing): names of sources spread over the nodes, and the loss of a
-        // node moves only what it wrote.
+        // Rendezvous hashing: sources are spread over the nodes, and losing a node moves only the sources that it
+        // wrote.
         func rank(_ member: String) -> (UInt64, String) {
             var random = SplitMix64(seed: FNV1a(Array("\(name)\n\(member)".utf8)).value)
             return (random.next(), member)

@@ -1,22 +1,21 @@
 package import RegistryStore
 
-/// Somebody who knows of services that do not register themselves: Docker, Kubernetes, a folder of files.
+/// A system that regdns discovers services from, such as Docker, Kubernetes or a directory of files.
 ///
-/// A source only says what there is. When it is asked again, what that means for the registry and who writes it is the
-/// same for all of them (`CatalogFollower`).
+/// A source only reports what exists. `CatalogFollower` handles retries, writer election and registry updates for all
+/// sources.
 package protocol CatalogSource: Sendable {
-    /// One of the things that it lists, as it has them: a container, the content of a file.
+    /// An object that the source lists, such as a container or a file's content.
     associatedtype Thing: Sendable
 
-    /// Tells all that there is, then what changes, until the connection breaks or the task is cancelled.
+    /// Reports a full listing and then changes, until the connection fails or the task is cancelled.
     ///
-    /// It is called anew after every break, and from time to time although nothing broke, so that nothing that was
-    /// missed stays so: each call has to tell `.all` once at least. What happens while the list is being made must not
-    /// be lost: who has events listens for them first. Returns when there is nothing more to be told before the next
-    /// list; a source without events is one that returns after its list.
+    /// This is called again after every failure, and periodically to recover from missed events. Each call must report
+    /// `.all` at least once. Changes during the listing must not be lost, so subscribe to events first. A source
+    /// without events returns after its listing.
     func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault)
 
-    /// What a thing registers. Depends on nothing but the thing.
+    /// Returns the registrations for an object. This must be a pure function.
     func read(_ thing: Thing) -> CatalogReading
 }
 
@@ -38,11 +37,11 @@ extension SharedCatalogSource {
     package var lastListProgress: Int64? { nil }
 }
 
-/// What a source tells. Things have ids by which they are found again after a restart of the source, and of regdns.
+/// An update from a source. Object IDs must be stable across restarts of the source and of regdns.
 package enum CatalogNews<Thing: Sendable>: Sendable {
-    /// All things that there are; what is not among them has gone.
+    /// A full listing. Objects that are not in it have been removed.
     case all([String: Thing])
-    /// One that came or changed; nil: it has gone.
+    /// An object was added or changed, or removed if nil.
     case one(String, Thing?)
 
     func map<Other>(_ body: (Thing) -> Other) -> CatalogNews<Other> {
@@ -53,11 +52,11 @@ package enum CatalogNews<Thing: Sendable>: Sendable {
     }
 }
 
-/// Why a source cannot be followed now.
+/// A failure to list or watch a source.
 package struct CatalogFault: Error, Hashable, Sendable {
-    /// As it goes on after the name of the source.
+    /// The message, which is logged after the source's name.
     package let reason: String
-    /// The source asks to be left alone for so many milliseconds.
+    /// The minimum retry delay that the source requested, in milliseconds.
     package let pause: Int64
 
     package init(_ reason: String, pause: Int64 = 0) {
@@ -66,17 +65,17 @@ package struct CatalogFault: Error, Hashable, Sendable {
     }
 }
 
-/// What came of a thing.
+/// The registrations and warnings derived from one object of a source.
 package struct CatalogReading: Hashable, Sendable {
     package var items: [CatalogItem]
-    /// What its owner should know: what was left out, and why. Whole lines.
+    /// Complete log lines that say what was skipped and why.
     package var complaints: [String]
-    /// Where the thing may have registrations that nobody can tell now: what the registry has there stays.
+    /// A namespace whose registrations cannot be determined now. Its existing entries are retained.
     package var unknown: Namespace?
-    /// What is added to the id of a registration where another thing has one with the same id; nil: that other one is
-    /// all that is registered.
+    /// A suffix for an instance ID that collides with one from another object. If nil, only the other instance is
+    /// registered.
     package var mark: String?
-    /// Ids of the default namespace that stay as the registry has them, and are not registered where it has none.
+    /// IDs in the default namespace whose existing entries are retained. They are never created or changed.
     package var kept: Set<String>
 
     package init(
@@ -94,19 +93,19 @@ extension CatalogReading {
     package var retainingOnly: CatalogReading { CatalogReading(kept: kept.union(items.map(\.id))) }
 }
 
-/// A registration that a source has for us.
+/// A registration discovered from a source.
 package struct CatalogItem: Hashable, Sendable {
     package let namespace: Namespace
-    /// With its `instance`, whose origin is left to `CatalogFollower`.
+    /// The registration. `CatalogFollower` sets the origin of its `instance`.
     package let registration: Registration
 
     /// The default DNS TTL of pods and containers, in seconds. They come and go much faster than their lease expires.
     package static let defaultDNSTTL: UInt32 = 5
 
     /// - Parameters:
-    ///   - id: the same for the same service whenever it is listed, and for no other one in the namespace.
-    ///   - metadata: compact JSON, as `extra` is.
-    ///   - dnsTTL: in seconds; with 0, DNS responses may be cached for the rest of the lease.
+    ///   - id: Stable across listings and unique in the namespace.
+    ///   - metadata: Compact JSON, like `extra`.
+    ///   - dnsTTL: In seconds. With 0, DNS responses may be cached for the rest of the lease.
     package init(
         namespace: Namespace = .default, service: String, id: String, endpointType: String = "tcp", endpoint: String,
         tags: [String] = [], status: String = "UP", metadata: [UInt8]? = nil, extra: [UInt8]? = nil,
@@ -122,7 +121,7 @@ package struct CatalogItem: Hashable, Sendable {
                 metadata: metadata, extra: extra, origin: ""))
     }
 
-    /// The same with `mark` after its id.
+    /// Returns a copy with `mark` appended to its ID.
     func marked(_ mark: String) -> CatalogItem? {
         guard let instance = registration.instance else { return nil }
         var marked = registration
@@ -133,7 +132,7 @@ package struct CatalogItem: Hashable, Sendable {
         return CatalogItem(namespace: namespace, registration: marked)
     }
 
-    /// - Parameter registration: has an `instance`; without one nothing is registered.
+    /// - Parameter registration: Must have an `instance`, or nothing is registered.
     package init(namespace: Namespace = .default, registration: Registration) {
         self.namespace = namespace
         self.registration = registration
@@ -149,7 +148,7 @@ package struct CatalogItem: Hashable, Sendable {
     var key: CatalogKey { CatalogKey(namespace: namespace, id: id) }
 }
 
-/// What a registration is known by, wherever it lies.
+/// Identifies a registration independently of its store key.
 struct CatalogKey: Hashable, Comparable, Sendable {
     let namespace: Namespace
     let id: String

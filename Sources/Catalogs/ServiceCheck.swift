@@ -1,26 +1,26 @@
 package import JSON
 import RegistryStore
 
-/// How somebody finds out whether an instance is well, in the terms of Consul's checks.
+/// A health check definition in Consul's terms.
 package struct ServiceCheck: Hashable, Sendable {
     package enum Question: Hashable, Sendable {
-        /// Any 2xx from this URL is well.
+        /// Passes if this URL returns any 2xx status.
         case http(url: String, method: String = "")
-        /// `HOST:PORT` takes connections.
+        /// Passes if `HOST:PORT` accepts connections.
         case tcp(String)
         /// gRPC's health service at `HOST:PORT`.
         case grpc(String, usesTLS: Bool = false)
-        /// Nobody asks: the instance has to say within this time, each time anew, that it is well.
+        /// A TTL check: the instance must send a heartbeat within this time.
         case heartbeat(within: String)
     }
 
     package var question: Question
-    /// Texts of times are Go's (`10s`); empty ones leave the choice to who asks.
+    /// A Go duration such as `10s`, like `timeout`. Empty selects the checker's default.
     package var interval: String
     package var timeout: String
-    /// `passing`, `warning` or `critical`, until the first answer; empty: critical.
+    /// The status until the first result: `passing`, `warning` or `critical`. Empty means critical.
     package var initialStatus: String
-    /// An instance that is ill for so long is taken out; empty: never.
+    /// How long an instance may be unhealthy before it is deregistered. Empty means never.
     package var deregisterAfter: String
     package var skipsVerification: Bool
 
@@ -36,10 +36,10 @@ package struct ServiceCheck: Hashable, Sendable {
         self.skipsVerification = skipsVerification
     }
 
-    /// Reads the words by which users of Registrator ask for a check, like `check_http`. Of several the first kind here
-    /// counts; nil when there is none, or a program that somebody would have to run.
+    /// Reads Registrator's check settings, such as `check_http`. If several kinds are set, the first in Registrator's
+    /// order wins. Returns nil if there is no check or it is a script.
     ///
-    /// - Parameter place: `HOST:PORT` of the instance.
+    /// - Parameter place: The instance's `HOST:PORT`.
     package init?(words: [String: String], at place: String) {
         func word(_ name: String) -> String { words["check_" + name] ?? "" }
         guard let kind = Self.kind(words) else { return nil }
@@ -60,7 +60,7 @@ package struct ServiceCheck: Hashable, Sendable {
         deregisterAfter = word("deregister_after")
     }
 
-    /// The variable that asks for a program as a check; nil when none does, or another kind comes first.
+    /// Returns the variable that requests a script check; nil if there is none or another kind takes precedence.
     package static func program(_ words: [String: String]) -> String? {
         kind(words).flatMap { ["cmd", "script"].contains($0) ? "SERVICE_CHECK_\($0.uppercased())" : nil }
     }
@@ -69,7 +69,7 @@ package struct ServiceCheck: Hashable, Sendable {
         ["http", "https", "cmd", "script", "ttl", "tcp", "grpc"].first { !(words["check_" + $0] ?? "").isEmpty }
     }
 
-    /// As Consul's API takes it in a registration.
+    /// The check in the format of a Consul service registration.
     package var json: JSONValue {
         var members: [(String, JSONValue)] = []
         func add(_ name: String, _ text: String) { if !text.isEmpty { members.append((name, .string(text))) } }

@@ -1,8 +1,8 @@
-/// What this server is to Consul's clients: an agent, and at once the one server of its datacenter.
+/// This server's identity in the Consul API: an agent that is also the only server of its datacenter.
 package struct ConsulAgent: Sendable {
-    /// The name of this node, under which it keeps the services that are registered here.
+    /// This node's name. Services registered at this agent belong to this node.
     package let node: String
-    /// Where services are that name no address.
+    /// The node's address, used for services that have no address of their own.
     package let address: String
     package let datacenter: String
     /// The version of regdns.

@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What clients tell an agent.
+/// The agent and catalog endpoints that write.
 extension ConsulDoor {
     private static let done = HTTPAnswer(status: .ok)
 
@@ -27,7 +27,8 @@ extension ConsulDoor {
         return Self.done
     }
 
-    /// Refuses a check whose heartbeats the store could not keep, before the service is there and stays critical.
+    /// Rejects a TTL check if the store cannot persist its heartbeats. Otherwise the service would be registered and
+    /// stay critical.
     func checkBeats(_ check: Check) throws(APIError) {
         guard check.ttl != nil, changes.writer.takesSingleWrites else { return }
         throw APIError(
@@ -49,7 +50,7 @@ extension ConsulDoor {
         return check
     }
 
-    /// A critical check of its own hides a service, or all of a node, until it is taken away.
+    /// Turns maintenance mode on or off. It is a critical check that hides a service, or all services of a node.
     func maintain(
         _ request: ConsulRequest, _ holder: ConsulChanges.Holder, id: String, name: String
     ) async throws(APIError) -> HTTPAnswer {
@@ -103,7 +104,7 @@ extension ConsulDoor {
         return try await set(status, try body.string("Output") ?? "", ofCheck: request.name, request)
     }
 
-    /// A heartbeat.
+    /// Handles a TTL check's heartbeat.
     func set(
         _ status: Check.Status, _ output: String, ofCheck id: String, _ request: ConsulRequest
     ) async throws(APIError) -> HTTPAnswer {
@@ -120,7 +121,7 @@ extension ConsulDoor {
 
     // MARK: The catalog
 
-    /// Registers a node, and what runs on it when the request has that, without an agent there.
+    /// Handles `catalog/register`: registers a node that has no agent, and optionally a service and checks.
     func register(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
         let body = try ServiceRecord.members(of: request.body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
@@ -152,7 +153,7 @@ extension ConsulDoor {
         return .truth(true)
     }
 
-    /// Takes a service, a check, or a whole node out.
+    /// Handles `catalog/deregister`: removes a service, a check or a whole node.
     func deregister(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
         let body = try ServiceRecord.members(of: request.body)
         try ConsulRequest.check(datacenter: try body.string("Datacenter"), is: agent.datacenter)
@@ -173,7 +174,7 @@ extension ConsulDoor {
 }
 
 extension Check {
-    /// Octets of what a check says, as in Consul.
+    /// The maximum size of a check's output in bytes, as in Consul.
     private static let outputMax = 4096
 
     static func kept(output: String) -> String {
@@ -181,10 +182,9 @@ extension Check {
     }
 }
 
-/// What an agent says of itself.
+/// The agent's description of itself.
 extension ConsulAgent {
-    /// The port of Consul's servers among themselves. Nothing listens there; clients only look whether there is a
-    /// leader.
+    /// Consul's server RPC port. Nothing listens there; clients only check that a leader is reported.
     private static let serverPort = 8300
     private static let gossipPort = 8301
 

@@ -2,7 +2,7 @@ package import HTTPServer
 import JSON
 package import RegistryStore
 
-/// Consul's API over the store: an agent, the catalog with health, and keys.
+/// The Consul API on top of the store: agent, catalog, health, KV and sessions.
 package struct ConsulDoor: Sendable {
     /// Signs a message with a key that only this node has.
     package typealias CheckSigner = @Sendable (_ message: [UInt8]) -> String
@@ -18,13 +18,13 @@ package struct ConsulDoor: Sendable {
     let roundTrips: @Sendable () async -> [String: Int64]
 
     /// - Parameters:
-    ///   - writer: takes what clients write: the registry, or the external store that it is the copy of.
-    ///   - manners: those of the port.
-    ///   - looksAtTokens: whether credentials decide whose services a request sees.
-    ///   - decidesAlone: whether writes may depend on what is there: not among nodes that gossip.
-    ///   - waitingMax: requests that may wait for a change at once.
-    ///   - checkSigner: required when clients can write the store directly; see `CheckRegistrants`.
-    ///   - roundTrips: how long messages to other nodes and back take, by their names.
+    ///   - writer: Applies writes: the registry, or the external store that it mirrors.
+    ///   - manners: The listener's default dialect.
+    ///   - looksAtTokens: Whether credentials select the request's namespace.
+    ///   - decidesAlone: Whether conditional writes are safe. False in a gossip cluster.
+    ///   - waitingMax: The maximum number of concurrent blocking queries.
+    ///   - checkSigner: Required when clients can write the store directly; see `CheckRegistrants`.
+    ///   - roundTrips: Returns the round-trip times to other nodes, by node name.
     package init(
         registry: Registry, writer: any RegistryWriter, agent: ConsulAgent, manners: any DoorManners,
         looksAtTokens: Bool, decidesAlone: Bool = true, waitingMax: Int = 16_384, checkSigner: CheckSigner? = nil,
@@ -49,7 +49,7 @@ package struct ConsulDoor: Sendable {
         addCatalogRoutes(to: &routes)
         addAgentRoutes(to: &routes)
         addKeyRoutes(to: &routes)
-        // Refused in Consul's manners, and not in those of the port.
+        // Unknown `/v1` paths get Consul's error format rather than the listener's.
         let error = manners.error(for: .noRoute)
         let unknown = Operation("ConsulNotFound", access: .open, manners: manners) { _ in .now(.failure(error)) }
         routes.add(nil, "/v1/{path...}", unknown)
@@ -69,18 +69,18 @@ package struct ConsulDoor: Sendable {
                     return .failure(error)
                 }
             }
-            // Who reads may wait for a change, and no longer than the client does; what is written is written.
+            // A read may block, so it is cancelled when the client disconnects. A write always runs to completion.
             return method == .get ? .whileThere(answer) : .later(answer)
         }
         routes.add(method, pattern, operation)
     }
 
-    /// Asks the services that have active checks, until the task is cancelled.
+    /// Runs the active checks until the task is cancelled.
     package func runChecks(_ ask: @escaping @Sendable (CheckQuestion) async -> CheckOutcome) async {
         await rounds.run(ask)
     }
 
-    /// Active checks that this node runs.
+    /// The number of active checks that this node runs.
     package var checkCount: Int { rounds.count }
     /// Probes that were not sent because their target is not allowed.
     package var blockedProbeCount: Int { rounds.blockedCount }

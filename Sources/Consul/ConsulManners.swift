@@ -1,11 +1,11 @@
 import HTTPServer
 import RegistryStore
 
-/// How Consul speaks: refusals are a line of text, tokens stand in three places, and bodies are read whatever their
-/// type says.
+/// Consul's HTTP conventions: errors are one line of text, the token is in `X-Consul-Token`, `Authorization` or
+/// `?token=`, and the content type is ignored.
 struct ConsulManners: DoorManners {
     let base: any DoorManners
-    /// A Consul without access control looks at no tokens.
+    /// If false, tokens are ignored, as in a Consul without ACLs.
     let looksAtTokens: Bool
 
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
@@ -41,7 +41,7 @@ struct ConsulManners: DoorManners {
 }
 
 extension APIError {
-    /// What the store refuses, for clients of Consul: they know nothing of keys and leases of etcd.
+    /// Converts a store error for Consul clients, without mentioning etcd keys or leases.
     init(ofConsul error: RegistryError, failing message: String) {
         guard case .invalid(field: "store", value: let store, expected: _) = error else {
             self.init(error, failing: message)

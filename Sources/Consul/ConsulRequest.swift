@@ -3,13 +3,13 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// A request with its query in Consul's terms.
+/// A Consul API request with its parsed query parameters.
 struct ConsulRequest: Sendable {
     private let invocation: Invocation
     private let items: [(name: String, value: String)]
-    /// Since when the client wants to hear of changes; nil when it wants an answer at once.
+    /// The blocking query's parameters; nil if the client wants an immediate response.
     let wait: Wait?
-    /// How far nodes are, by name in lower case; nil where the client asks for no order.
+    /// The distance of each node by lowercase name; nil unless the client sent `?near=`.
     var distances: [String: Int64]?
 
     struct Wait: Sendable {
@@ -17,7 +17,7 @@ struct ConsulRequest: Sendable {
         let time: Duration
     }
 
-    /// - Parameter datacenter: that of this server.
+    /// - Parameter datacenter: This server's datacenter.
     init(_ invocation: Invocation, datacenter: String) throws(APIError) {
         self.invocation = invocation
         guard let items = URLText.queryItems(invocation.call.query ?? "") else {
@@ -37,10 +37,11 @@ struct ConsulRequest: Sendable {
     var isFromHere: Bool {
         PeerText.isFromHere(invocation.call.origin.peer) { invocation.call.headers[FieldName($0)] }
     }
-    /// What the path names.
+    /// The first path parameter: a service, node, check, session or key.
     var name: String { invocation.parameters[0] }
 
-    /// What is asked: the same whoever asks, and whatever the client has seen already.
+    /// Identifies the query: its namespace, path and those parameters that affect the content, but not its token or
+    /// index.
     var question: [[UInt8]] {
         let others: Set = ["index", "wait", "token", "dc", "stale", "consistent", "cached", "near"]
         let items = items.filter { !others.contains($0.name) }
@@ -57,7 +58,7 @@ struct ConsulRequest: Sendable {
 
     func has(_ name: String) -> Bool { items.contains { $0.name == name } }
 
-    /// The first value of a name, which may be empty.
+    /// Returns the first value of a query parameter, which may be empty.
     func value(_ name: String) -> String? { items.first { $0.name == name }?.value }
 
     func values(_ name: String) -> [String] { items.filter { $0.name == name }.map(\.value) }
@@ -68,7 +69,7 @@ struct ConsulRequest: Sendable {
         return try FilterReader.read(text).matches
     }
 
-    /// A truth as Go reads it; without a value it is one.
+    /// Parses a boolean parameter as Go does. A parameter without a value is true.
     func truth(_ name: String) throws(APIError) -> Bool? {
         guard let text = value(name) else { return nil }
         switch text {

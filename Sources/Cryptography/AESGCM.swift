@@ -1,23 +1,22 @@
 import COpenSSL
 import Synchronization
 
-// SAFETY, for all of this file:
-// - `Context` cannot be copied, and lies in a mutex: one thread at a time uses the EVP_CIPHER_CTX, and it is freed
-//   once. OpenSSL overwrites the key's schedule when it frees it.
-// - Results are written into arrays with room for the text and the tag, whose lengths are computed once, above the
-//   calls.
+// SAFETY (whole file):
+// - `Context` is noncopyable and held in a mutex, so one thread at a time uses the EVP_CIPHER_CTX and it is freed
+//   exactly once. OpenSSL zeroes the key schedule when it frees the context.
+// - Output arrays have room for the text and the tag. Their lengths are computed once, before the OpenSSL calls.
 
-/// AES in Galois/Counter Mode (NIST SP 800-38D) with one key. Its schedule is kept, since computing it costs as much as
-/// sealing a short packet. Any thread may use it.
+/// AES in Galois/Counter Mode (NIST SP 800-38D) with a fixed key.
 ///
-/// A nonce must never seal two texts with the same key.
+/// The key schedule is cached, because computing it costs as much as encrypting a short packet. Thread-safe. Never use
+/// the same nonce twice with one key.
 package final class AESGCM: Sendable {
     package static let nonceOctets = 12
     package static let tagOctets = 16
 
     private let context: Mutex<Context>
 
-    /// - Parameter key: 16, 24 or 32 octets.
+    /// - Parameter key: A key of 16, 24 or 32 bytes.
     package init(key: SecretOctets) throws(CryptographyError) {
         guard let algorithm = unsafe Algorithms.shared.pointer(keyOctets: key.count) else {
             throw .unsuitable(expected: "a key of 16, 24 or 32 bytes")
@@ -32,11 +31,12 @@ package final class AESGCM: Sendable {
         guard isReady == 1 else { throw .library() }
     }
 
-    /// Seals a text. Gives `head` as it is, the sealed text, which is as long as the text, and the tag.
+    /// Encrypts and authenticates `text`.
     ///
     /// - Parameters:
-    ///   - data: what is authenticated with the text, and not in the result.
-    ///   - head: what shall stand before it in the result; it is not authenticated.
+    ///   - data: Additional authenticated data, which is not included in the result.
+    ///   - head: An unauthenticated prefix for the result.
+    /// - Returns: `head`, the ciphertext (as long as `text`) and the tag, concatenated.
     package func seal(
         _ text: [UInt8], nonce: [UInt8], authenticating data: [UInt8] = [], after head: [UInt8] = []
     ) throws(CryptographyError) -> [UInt8] {
@@ -45,9 +45,9 @@ package final class AESGCM: Sendable {
         }
     }
 
-    /// Opens a sealed text with its tag at the end.
+    /// Verifies and decrypts a ciphertext that is followed by its tag.
     ///
-    /// - Throws: `notAuthentic`, for whatever is wrong with it.
+    /// - Throws: `notAuthentic` if `sealed` is too short or fails authentication.
     package func open(
         _ sealed: ArraySlice<UInt8>, nonce: [UInt8], authenticating data: [UInt8] = []
     ) throws(CryptographyError) -> [UInt8] {
@@ -59,12 +59,12 @@ package final class AESGCM: Sendable {
     @safe private struct Context: ~Copyable {
         private let pointer: OpaquePointer
 
-        /// Owns the context from here on.
+        /// Takes ownership of the context.
         @unsafe init(_ pointer: OpaquePointer) { unsafe self.pointer = pointer }
 
         deinit { unsafe EVP_CIPHER_CTX_free(pointer) }
 
-        /// Takes a nonce, and the data that goes with the text.
+        /// Starts an operation by setting the nonce and the additional authenticated data.
         private func begin(_ nonce: [UInt8], _ data: [UInt8], isSealing: Bool) throws(CryptographyError) {
             guard nonce.count == nonceOctets else { throw .unsuitable(expected: "a nonce of \(nonceOctets) bytes") }
             var written: Int32 = 0
@@ -111,7 +111,7 @@ package final class AESGCM: Sendable {
                         || EVP_CipherUpdate(pointer, base, &written, sealed.baseAddress, count) == 1)
                         && EVP_CIPHER_CTX_ctrl(pointer, EVP_CTRL_AEAD_SET_TAG, Int32(tagOctets), &tag) == 1
                         && EVP_CipherFinal_ex(pointer, base + length, &written) == 1
-                    // What was computed from a text that is not authentic is nobody's business.
+                    // Never expose plaintext that failed authentication.
                     initialized = isAuthentic ? length : 0
                 }
             }
@@ -123,9 +123,9 @@ package final class AESGCM: Sendable {
         }
     }
 
-    /// The ciphers as the library knows them, looked up once.
+    /// The OpenSSL cipher objects, fetched once.
     ///
-    /// `@unchecked Sendable`: a fetched EVP_CIPHER never changes, and any thread may use it. It is never freed.
+    /// `@unchecked Sendable`: a fetched EVP_CIPHER is immutable and thread-safe. It is never freed.
     @safe private struct Algorithms: @unchecked Sendable {
         static let shared = Algorithms()
         private let bits128 = unsafe EVP_CIPHER_fetch(nil, "AES-128-GCM", nil)

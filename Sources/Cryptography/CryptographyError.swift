@@ -1,9 +1,9 @@
-/// Why cryptography gave no result.
+/// An error from a cryptographic operation.
 package enum CryptographyError: Error, Hashable, Sendable {
-    /// A key, a nonce or parameters that the algorithm does not have; `expected` says which ones it has.
+    /// The algorithm does not support the key, nonce or parameters. `expected` describes what it supports.
     case unsuitable(expected: String)
-    /// Not sealed with this key, nonce and data, or changed since.
+    /// The ciphertext was modified, or was sealed with a different key, nonce or additional data.
     case notAuthentic
-    /// What the library says of a failure that is not the caller's, want of memory above all.
+    /// An internal OpenSSL failure, usually out of memory, with OpenSSL's message.
     case failed(String)
 }

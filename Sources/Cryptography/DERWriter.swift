@@ -1,27 +1,29 @@
-/// Writes ASN.1 in DER (X.690) from its end to its beginning, so that every length is known when it is written, and all
-/// of it stays in one array, which can be overwritten when a key was in it.
+/// Writes ASN.1 DER (X.690) back to front.
+///
+/// This way each length is known by the time it is written, and the output stays in a single array that can be zeroed
+/// if it held a key.
 struct DERWriter {
     enum Tag: UInt8 {
         case integer = 0x02
         case bitString = 0x03
         case octetString = 0x04
         case sequence = 0x30
-        /// [0], constructed.
+        /// The context-specific constructed tag [0].
         case first = 0xa0
     }
 
-    /// The last octet comes first.
+    /// The output so far, in reverse order.
     private var reversed: [UInt8] = []
 
-    /// - Parameter capacity: more than will be written.
+    /// - Parameter capacity: An upper limit on the output size, so that the array is never reallocated.
     init(capacity: Int) { reversed.reserveCapacity(capacity) }
 
-    /// Puts octets before what is there.
+    /// Prepends raw bytes.
     mutating func prepend(_ octets: some BidirectionalCollection<UInt8>) {
         reversed.append(contentsOf: octets.reversed())
     }
 
-    /// Puts an element before what is there.
+    /// Prepends an element whose contents are written by `content`.
     mutating func prepend(_ tag: Tag, _ content: (inout DERWriter) -> Void) {
         let end = reversed.count
         content(&self)
@@ -35,14 +37,14 @@ struct DERWriter {
         reversed.append(tag.rawValue)
     }
 
-    /// Puts a number that is not negative before what is there.
+    /// Prepends a non-negative INTEGER.
     ///
-    /// - Parameter number: its octets, big-endian.
+    /// - Parameter number: The big-endian bytes of the number.
     mutating func prepend(integer number: some BidirectionalCollection<UInt8>) {
         let digits = number.drop { $0 == 0 }
         prepend(.integer) {
             $0.prepend(digits)
-            // A first bit that is set would say that it is negative.
+            // A leading 1 bit would make the number negative.
             if digits.first.map({ $0 > 0x7f }) ?? true { $0.prepend([0]) }
         }
     }

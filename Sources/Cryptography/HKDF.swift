@@ -1,25 +1,25 @@
 import COpenSSL
 
-// SAFETY, for all of this file: the context is used in `derive` alone, which frees it; OpenSSL copies what it is given,
-// and writes at most as many octets as the buffer is said to have.
+// SAFETY (whole file): the context is created, used and freed within `derive`. OpenSSL copies its inputs and writes no
+// more than the buffer length it is given.
 
-/// Keys out of a secret (RFC 5869).
+/// The HMAC-based key derivation function (RFC 5869).
 package struct HKDF: Sendable {
     private let hash: HashFunction
 
     package init(_ hash: HashFunction = .sha256) { self.hash = hash }
 
-    /// The pseudorandom key of a secret. An empty salt is as none.
+    /// Extracts a pseudorandom key from `secret`. An empty salt is the same as no salt.
     package func extract(_ secret: SecretOctets, salt: [UInt8] = []) throws(CryptographyError) -> SecretOctets {
         try derive(EVP_KDF_HKDF_MODE_EXTRACT_ONLY, secret, salt: salt, info: [], count: hash.octets)
     }
 
-    /// A key of `count` octets from a pseudorandom one; `info` has at most 1,024 octets.
+    /// Expands a pseudorandom key to `count` bytes. `info` is limited to 1,024 bytes.
     package func expand(_ key: SecretOctets, info: [UInt8], count: Int) throws(CryptographyError) -> SecretOctets {
         try derive(EVP_KDF_HKDF_MODE_EXPAND_ONLY, key, salt: [], info: info, count: count)
     }
 
-    /// Both steps.
+    /// Derives a key of `count` bytes by extracting and then expanding.
     package func key(
         of secret: SecretOctets, salt: [UInt8], info: [UInt8], count: Int
     ) throws(CryptographyError) -> SecretOctets {

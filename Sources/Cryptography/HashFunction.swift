@@ -1,17 +1,17 @@
 import COpenSSL
 
-// SAFETY, for all of this file:
-// - `Algorithm` is `@unchecked Sendable`: a fetched EVP_MD never changes, and any thread may use it. It is never freed.
-// - `RunningHash` cannot be copied, hence its context has one owner, who frees it once.
-// - Digests are written into arrays that have the algorithm's length, or EVP_MAX_MD_SIZE octets.
+// SAFETY (whole file):
+// - `Algorithm` is `@unchecked Sendable`: a fetched EVP_MD is immutable and thread-safe. It is never freed.
+// - `RunningHash` is noncopyable, so its context has one owner and is freed exactly once.
+// - Digests are written to buffers of the algorithm's digest length or of EVP_MAX_MD_SIZE bytes.
 
 /// The hash functions of FIPS 180-4.
 package enum HashFunction: Sendable, CaseIterable {
-    /// Collisions can be made: only where a protocol demands it.
+    /// Not collision-resistant. Use it only where a protocol requires it.
     case sha1
     case sha256, sha384, sha512
 
-    /// How long a digest is.
+    /// The digest length in bytes.
     package var octets: Int {
         switch self {
         case .sha1: 20
@@ -28,7 +28,7 @@ package enum HashFunction: Sendable, CaseIterable {
         return digest
     }
 
-    /// HMAC (RFC 2104).
+    /// Returns the HMAC of `message` (RFC 2104).
     package func authenticationCode(of message: [UInt8], key: SecretOctets) -> SecretOctets {
         unsafe SecretOctets(count: octets) { code in
             let written = unsafe key.withBytes { key in
@@ -40,7 +40,7 @@ package enum HashFunction: Sendable, CaseIterable {
         }
     }
 
-    /// An algorithm as the library knows it. Looking it up costs more than hashing a short text.
+    /// An OpenSSL digest object. It is cached because fetching it costs more than hashing a short message.
     @safe struct Algorithm: @unchecked Sendable {
         let pointer: OpaquePointer
 
@@ -67,7 +67,7 @@ package enum HashFunction: Sendable, CaseIterable {
     }
 }
 
-/// A digest of what comes in pieces.
+/// Computes a digest incrementally.
 @safe package struct RunningHash: ~Copyable {
     private let context: OpaquePointer
     private let function: HashFunction
@@ -95,13 +95,15 @@ package enum HashFunction: Sendable, CaseIterable {
     }
 }
 
-/// Keys out of passphrases (RFC 7914). Made to be slow and to need memory: 128 octets times `rounds` times `blockSize`.
+/// The scrypt password-based key derivation function (RFC 7914).
+///
+/// It is deliberately slow, and needs 128 × `rounds` × `blockSize` bytes of memory.
 package struct Scrypt: Sendable {
-    /// N, a power of two.
+    /// The cost parameter N, a power of two.
     let rounds: Int
-    /// r.
+    /// The block size parameter r.
     let blockSize: Int
-    /// p.
+    /// The parallelization parameter p.
     let parallelism: Int
 
     package init(rounds: Int, blockSize: Int, parallelism: Int = 1) {
@@ -130,7 +132,7 @@ package struct Scrypt: Sendable {
 }
 
 extension CryptographyError {
-    /// The newest error of this thread's calls to the library, which forgets it.
+    /// Returns the latest OpenSSL error on this thread and clears the error queue.
     static func library() -> CryptographyError {
         let code = ERR_peek_last_error()
         ERR_clear_error()

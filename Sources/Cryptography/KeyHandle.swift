@@ -1,15 +1,15 @@
 import COpenSSL
 
-// SAFETY, for all of this file:
-// - `KeyHandle` is `@unchecked Sendable`: nothing changes a key after `init`, and OpenSSL lets any thread read one.
-// - It is its one owner, and frees it; OpenSSL overwrites private keys then.
-// - Counts given to OpenSSL are those of the arrays that go with them.
+// SAFETY (whole file):
+// - `KeyHandle` is `@unchecked Sendable`: the key is immutable after `init`, and OpenSSL allows concurrent reads.
+// - The handle is the key's only owner and frees it, at which point OpenSSL zeroes private key material.
+// - Every length passed to OpenSSL is the length of the accompanying array.
 
-/// A key as the library holds it.
+/// Owns an OpenSSL EVP_PKEY.
 @safe final class KeyHandle: @unchecked Sendable {
     let pointer: OpaquePointer
 
-    /// Takes a key that a call has just made; nil says that it has failed.
+    /// Takes ownership of a key that OpenSSL has just returned. Throws if it is nil, which means that the call failed.
     @unsafe init(owning key: OpaquePointer?) throws(CryptographyError) {
         guard let key = unsafe key else {
             ERR_clear_error()
@@ -20,7 +20,7 @@ import COpenSSL
 
     deinit { unsafe EVP_PKEY_free(pointer) }
 
-    /// From DER: a SubjectPublicKeyInfo, or a private key in the form of its kind (`EVP_PKEY_RSA`, `EVP_PKEY_EC`).
+    /// Parses DER: a SubjectPublicKeyInfo or, if `kind` is `EVP_PKEY_RSA` or `EVP_PKEY_EC`, a private key of that type.
     convenience init(der: [UInt8], privateKind kind: Int32? = nil) throws(CryptographyError) {
         ERR_clear_error()
         let key = unsafe der.withUnsafeBufferPointer { der in
@@ -31,7 +31,7 @@ import COpenSSL
         try unsafe self.init(owning: key)
     }
 
-    /// The public key of Ed25519 or X25519.
+    /// The raw Ed25519 or X25519 public key, or an empty array for other key types.
     var rawPublicKey: [UInt8] {
         var octets = [UInt8](repeating: 0, count: 32)
         var count = octets.count
@@ -40,11 +40,11 @@ import COpenSSL
     }
 }
 
-/// A private key of X25519 (RFC 7748), for a secret that two sides share without having sent it.
+/// An X25519 private key for Diffie-Hellman key agreement (RFC 7748).
 package struct X25519PrivateKey: Sendable {
     private let handle: KeyHandle
 
-    /// A key that nobody else has.
+    /// Generates a random key.
     package init() {
         guard let key = try? X25519PrivateKey(SecretOctets([UInt8].random(count: 32))) else {
             preconditionFailure("out of memory while reading a key")
@@ -52,7 +52,7 @@ package struct X25519PrivateKey: Sendable {
         self = key
     }
 
-    /// - Parameter octets: 32 of them.
+    /// Creates a key from its 32 raw bytes.
     package init(_ octets: SecretOctets) throws(CryptographyError) {
         guard octets.count == 32 else { throw .unsuitable(expected: "a key of 32 bytes") }
         handle = try unsafe octets.withBytes { octets throws(CryptographyError) in
@@ -62,12 +62,12 @@ package struct X25519PrivateKey: Sendable {
         }
     }
 
-    /// 32 octets, for the other side.
+    /// The 32-byte public key to send to the peer.
     package var publicKey: [UInt8] { handle.rawPublicKey }
 
-    /// 32 octets that the owner of the other key computes, too.
+    /// Returns the 32-byte secret shared with the owner of `publicKey`.
     ///
-    /// - Throws: also for a key of small order, with which anybody could compute them (RFC 7748 §6.1).
+    /// - Throws: If the key is invalid or of small order, which would make the secret predictable (RFC 7748 §6.1).
     package func sharedSecret(with publicKey: [UInt8]) throws(CryptographyError) -> SecretOctets {
         guard publicKey.count == 32 else { throw .unsuitable(expected: "a public key of 32 bytes") }
         let other = try unsafe KeyHandle(

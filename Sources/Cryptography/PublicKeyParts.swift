@@ -1,11 +1,13 @@
-/// How signatures are made: the algorithms 8, 13, 14 and 15 of DNSSEC, and RS256, ES256, ES384 and EdDSA of JSON web
-/// tokens. A key has one, so that no signature is checked by another than its key's owner meant.
+/// A signature algorithm: DNSSEC algorithms 8, 13, 14 and 15, which JWT calls RS256, ES256, ES384 and EdDSA.
+///
+/// Each key has exactly one algorithm, which prevents algorithm confusion attacks.
 package enum SignatureAlgorithm: Sendable, CaseIterable {
-    /// PKCS #1, version 1.5.
+    /// RSA with PKCS #1 v1.5 padding.
     case rsaSHA256
     case ecdsaP256SHA256, ecdsaP384SHA384, ed25519
 
-    /// The octets of one coordinate, or of one half of a signature; nil for RSA, where it is as long as the modulus.
+    /// The length in bytes of one coordinate, which is also half a signature. Nil for RSA, whose signatures are as long
+    /// as the modulus.
     var coordinateOctets: Int? {
         switch self {
         case .rsaSHA256: nil
@@ -14,7 +16,7 @@ package enum SignatureAlgorithm: Sendable, CaseIterable {
         }
     }
 
-    /// What says in DER which curve it is.
+    /// The DER-encoded object identifier of the ECDSA curve. Empty for other algorithms.
     var curve: [UInt8] {
         switch self {
         case .ecdsaP256SHA256: [0x06, 0x08, 0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07]
@@ -24,17 +26,17 @@ package enum SignatureAlgorithm: Sendable, CaseIterable {
     }
 }
 
-/// What a public key is made of, as DNSKEY records and JSON web keys have it. Numbers are big-endian.
+/// The components of a public key, as found in DNSKEY records and JSON web keys. Numbers are big-endian.
 package enum PublicKeyParts: Hashable, Sendable {
     case rsa(modulus: [UInt8], exponent: [UInt8])
-    /// x and y, 32 octets each.
+    /// The x and y coordinates, 32 bytes each.
     case p256([UInt8])
-    /// x and y, 48 octets each.
+    /// The x and y coordinates, 48 bytes each.
     case p384([UInt8])
-    /// 32 octets.
+    /// The raw 32-byte key.
     case ed25519([UInt8])
 
-    /// As a SubjectPublicKeyInfo (RFC 5280 §4.1, RFC 3279, RFC 5480, RFC 8410).
+    /// The key encoded as a SubjectPublicKeyInfo (RFC 5280 §4.1, RFC 3279, RFC 5480, RFC 8410).
     var der: [UInt8] {
         switch self {
         case .rsa(let modulus, let exponent):
@@ -56,7 +58,7 @@ package enum PublicKeyParts: Hashable, Sendable {
     private static func info(_ type: [UInt8], _ key: [UInt8]) -> [UInt8] {
         var info = DERWriter(capacity: type.count + key.count + 32)
         info.prepend(.sequence) {
-            // No bit of the last octet is unused.
+            // The leading 0 is the BIT STRING's count of unused bits.
             $0.prepend(.bitString) { $0.prepend([0] + key) }
             $0.prepend(.sequence) { $0.prepend(type) }
         }
@@ -64,9 +66,9 @@ package enum PublicKeyParts: Hashable, Sendable {
     }
 }
 
-/// What a private key is made of, as the files of DNSSEC's tools and JSON web keys have it. Numbers are big-endian.
+/// The components of a private key, as found in DNSSEC key files and JSON web keys. Numbers are big-endian.
 package enum PrivateKeyParts: Hashable, Sendable {
-    /// The numbers of RFC 8017 §3.2, in its order: n, e, d, p, q, dP, dQ, qInv.
+    /// The numbers of RFC 8017 §3.2, in this order: n, e, d, p, q, dP, dQ, qInv.
     case rsa([SecretOctets])
     case p256(SecretOctets)
     case p384(SecretOctets)

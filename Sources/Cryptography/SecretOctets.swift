@@ -1,13 +1,12 @@
 import COpenSSL
 
-// SAFETY, for all of this file:
-// - `@unchecked Sendable`: the memory of `Storage` is written before `init` returns and never again until `deinit`,
-//   when no other reference is left.
-// - Its address is valid from `init` to `deinit`, and leaves only as a pointer for the time of a closure.
-// - Counts given to OpenSSL are those of the arrays and buffers that go with them.
+// SAFETY (whole file):
+// - `@unchecked Sendable`: the memory of `Storage` is written only during `init` and in `deinit`, when no other
+//   reference exists.
+// - The address is valid from `init` to `deinit`, and is exposed only for the duration of a closure.
+// - Every length passed to OpenSSL is the length of the accompanying array or buffer.
 
-/// Octets that nobody shall find in memory afterwards: they are overwritten when the last copy goes. Comparing them
-/// takes the same time whatever they are.
+/// Secret bytes that are zeroed when the last copy is released, and compared in constant time.
 package struct SecretOctets: Hashable, Sendable {
     @safe private final class Storage: @unchecked Sendable {
         let octets: UnsafeMutableRawBufferPointer
@@ -27,9 +26,9 @@ package struct SecretOctets: Hashable, Sendable {
         unsafe storage.octets.copyBytes(from: octets)
     }
 
-    /// Octets that a function writes where they stay.
+    /// Creates a secret that `write` fills in place, so that no temporary copy exists.
     ///
-    /// - Parameter write: gets the address of `count` octets and must write all of them.
+    /// - Parameter write: Receives a buffer of `count` bytes and must fill all of it.
     @unsafe init<Failure: Error>(
         count: Int, writing write: (UnsafeMutableRawBufferPointer) throws(Failure) -> Void
     ) throws(Failure) {
@@ -40,7 +39,7 @@ package struct SecretOctets: Hashable, Sendable {
 
     package var count: Int { unsafe storage.octets.count }
 
-    /// A copy, which is not overwritten when it goes.
+    /// A plain copy of the secret, which is not zeroed on release.
     package var octets: [UInt8] { unsafe Array(storage.octets) }
 
     @unsafe func withBytes<Result, Failure: Error>(
@@ -62,13 +61,12 @@ package struct SecretOctets: Hashable, Sendable {
 }
 
 extension [UInt8] {
-    /// Whether the octets are the same. Takes the same time wherever they differ; only their count may be learned from
-    /// it.
+    /// Compares two arrays in constant time. The timing reveals only their lengths.
     package func equalsInConstantTime(_ other: [UInt8]) -> Bool {
         unsafe count == other.count && CRYPTO_memcmp(self, other, count) == 0
     }
 
-    /// Octets that nobody can guess.
+    /// Returns cryptographically secure random bytes.
     package static func random(count: Int) -> [UInt8] {
         var octets = [UInt8](repeating: 0, count: count)
         let isDone = unsafe RAND_bytes(&octets, Int32(count)) == 1

@@ -1,9 +1,9 @@
 import COpenSSL
 
-// SAFETY, for all of this file: contexts are used in the function that makes them, which frees them; keys live as long
-// as their `KeyHandle`, which the function's `self` holds. Counts are those of the arrays that go with them.
+// SAFETY (whole file): each context is freed by the function that creates it. A key lives as long as its `KeyHandle`,
+// which `self` retains. Every length is that of the accompanying array.
 
-/// A key that checks signatures.
+/// A public key for verifying signatures.
 package struct PublicKey: Sendable {
     package let algorithm: SignatureAlgorithm
     private let handle: KeyHandle
@@ -18,7 +18,7 @@ package struct PublicKey: Sendable {
 
     package init(_ parts: PublicKeyParts) throws(CryptographyError) { try self.init(KeyHandle(der: parts.der)) }
 
-    /// From a text with `-----BEGIN PUBLIC KEY-----`.
+    /// Parses a PEM block that starts with `-----BEGIN PUBLIC KEY-----`.
     package init(pem: [UInt8]) throws(CryptographyError) {
         ERR_clear_error()
         // SAFETY: a memory BIO borrows its buffer, so it must not outlive the closure.
@@ -30,7 +30,7 @@ package struct PublicKey: Sendable {
         try self.init(unsafe KeyHandle(owning: key))
     }
 
-    /// The length of RSA's modulus, or of the curve's numbers.
+    /// The key size in bits: the length of the RSA modulus or the size of the curve.
     package var bits: Int { Int(unsafe EVP_PKEY_get_bits(handle.pointer)) }
 
     package var parts: PublicKeyParts {
@@ -46,9 +46,9 @@ package struct PublicKey: Sendable {
         }
     }
 
-    /// Whether the key's owner has signed the message.
+    /// Returns whether `signature` is a valid signature of `message` for this key.
     ///
-    /// - Parameter signature: of ECDSA its two numbers one after the other, as RFC 6605 and RFC 7518 have them.
+    /// - Parameter signature: For ECDSA, r and s concatenated, as in RFC 6605 and RFC 7518.
     package func isSignature(_ signature: [UInt8], of message: [UInt8]) -> Bool {
         var signature = signature
         if !algorithm.curve.isEmpty, let octets = algorithm.coordinateOctets {
@@ -70,7 +70,7 @@ package struct PublicKey: Sendable {
     }
 }
 
-/// A key that signs.
+/// A private key for creating signatures.
 package struct PrivateKey: Sendable {
     package let publicKey: PublicKey
     private let handle: KeyHandle
@@ -102,12 +102,12 @@ package struct PrivateKey: Sendable {
         }
     }
 
-    /// Of ECDSA. The public key is computed.
+    /// Creates an ECDSA key from its private scalar. The public key is derived from it.
     private init(_ algorithm: SignatureAlgorithm, _ number: SecretOctets) throws(CryptographyError) {
         guard number.count == algorithm.coordinateOctets else {
             throw .unsuitable(expected: "a key of \(algorithm.coordinateOctets ?? 0) bytes")
         }
-        // RFC 5915 §3.
+        // The ECPrivateKey structure of RFC 5915 §3.
         try self.init(privateKind: EVP_PKEY_EC, capacity: 128) { key in
             key.prepend(.first) { $0.prepend(algorithm.curve) }
             key.prepend(.octetString) { key in unsafe number.withBytes { unsafe key.prepend($0) } }
@@ -115,7 +115,7 @@ package struct PrivateKey: Sendable {
         }
         let context = unsafe EVP_PKEY_CTX_new(handle.pointer, nil)
         defer { unsafe EVP_PKEY_CTX_free(context) }
-        // Reading it has computed a point for any number, 0 among them.
+        // Parsing accepts any scalar, even 0, so check its range.
         guard unsafe EVP_PKEY_private_check(context) == 1 else {
             ERR_clear_error()
             throw .unsuitable(expected: "a number between 1 and the order of the curve")
@@ -132,13 +132,13 @@ package struct PrivateKey: Sendable {
         try self.init(KeyHandle(der: der, privateKind: kind))
     }
 
-    /// From a text with `-----BEGIN PRIVATE KEY-----`, or the older forms that name the algorithm; not encrypted.
+    /// Parses an unencrypted PEM block: `-----BEGIN PRIVATE KEY-----` or an older algorithm-specific form.
     package init(pem: [UInt8]) throws(CryptographyError) {
         ERR_clear_error()
         try self.init(unsafe KeyHandle(owning: copenssl_private_key(pem, Int32(clamping: pem.count))))
     }
 
-    /// Signs a message; in the form that `PublicKey.isSignature` takes.
+    /// Signs `message`. The signature is in the format that `PublicKey.isSignature` accepts.
     package func signature(of message: [UInt8]) throws(CryptographyError) -> [UInt8] {
         ERR_clear_error()
         let algorithm = publicKey.algorithm
@@ -163,7 +163,7 @@ package struct PrivateKey: Sendable {
 }
 
 extension SignatureAlgorithm {
-    /// Nil for Ed25519, which hashes by itself.
+    /// The digest applied before signing. Nil for Ed25519, which hashes internally.
     fileprivate var hash: HashFunction? {
         switch self {
         case .rsaSHA256, .ecdsaP256SHA256: .sha256
@@ -174,7 +174,7 @@ extension SignatureAlgorithm {
 }
 
 extension KeyHandle {
-    /// Nil when we sign with no such key.
+    /// The signature algorithm for this key, or nil if its type or size is not supported.
     fileprivate var signatureAlgorithm: SignatureAlgorithm? {
         switch unsafe EVP_PKEY_get_base_id(pointer) {
         case EVP_PKEY_RSA: return unsafe EVP_PKEY_get_bits(pointer) >= 1_024 ? .rsaSHA256 : nil
@@ -191,7 +191,7 @@ extension KeyHandle {
         }
     }
 
-    /// A number of the key, big-endian, in as many octets as said, or as it needs.
+    /// Returns a key parameter as a big-endian number, padded to `count` bytes if `count` is given.
     fileprivate func number(_ name: String, octets count: Int? = nil) -> [UInt8] {
         var number: OpaquePointer?
         defer { unsafe BN_free(number) }

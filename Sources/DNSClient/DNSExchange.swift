@@ -1,30 +1,31 @@
 package import NIOCore
 import NIOPosix
 
-/// How a DNS message travels.
+/// The transport that carries a DNS message.
 package enum DNSTransport: Sendable {
     case udp, tcp
 }
 
-/// One query to one server, over a socket of its own whose port the kernel chooses at random (RFC 5452 §9.2).
+/// Sends one query to one server. Each exchange has its own socket, on a random port chosen by the kernel (RFC 5452
+/// §9.2).
 package enum DNSExchange {
-    /// Why there is no answer.
+    /// The reason an exchange produced no response.
     package enum Failure: Error {
-        /// Nothing came in time.
+        /// No response arrived before the deadline.
         case silence
         /// The server closed the connection.
         case closed
-        /// The network said no.
+        /// A network error occurred, such as a refused connection or an ICMP error.
         case unreachable
     }
 
-    /// The largest datagram taken; our OPT records ask for 1,232 octets at most.
+    /// The receive buffer size in bytes. Our OPT records advertise at most 1,232.
     private static let datagramMax = 4096
 
-    /// Sends `query` and waits for its answer until `deadline`. Cancellation has no effect: the wait is short.
+    /// Sends `query` and waits for its response until `deadline`. Cancellation is ignored because the wait is short.
     ///
-    /// - Parameter judge: looks at each message that comes, on an event loop, with the number of those that it has
-    ///   passed over; nil: it is not ours, and the right one may still come.
+    /// - Parameter judge: Validates each received message on an event loop, given the number of messages ignored so
+    ///   far. Returning nil ignores the message and keeps waiting.
     package static func ask<Answer: Sendable>(
         _ query: [UInt8], at server: SocketAddress, over transport: DNSTransport, group: any EventLoopGroup,
         until deadline: NIODeadline, judge: @escaping @Sendable (_ message: [UInt8], _ passedOver: Int) -> Answer?
@@ -34,7 +35,7 @@ package enum DNSExchange {
         let connected: EventLoopFuture<any Channel>
         switch transport {
         case .udp:
-            // Connected: the kernel drops what does not come from the server, and reports ICMP errors.
+            // Connect the socket so that the kernel drops datagrams from other senders and reports ICMP errors.
             connected = DatagramBootstrap(group: loop)
                 .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: datagramMax))
                 .channelInitializer { channel in
@@ -70,7 +71,7 @@ package enum DNSExchange {
     }
 }
 
-/// Takes the payload out of datagrams of a connected socket.
+/// Unwraps the payload of each datagram on a connected socket.
 private final class DatagramPayload: ChannelInboundHandler {
     typealias InboundIn = AddressedEnvelope<ByteBuffer>
     typealias InboundOut = ByteBuffer
@@ -80,7 +81,7 @@ private final class DatagramPayload: ChannelInboundHandler {
     }
 }
 
-/// Sends the query when the channel is up and waits for the message that answers it. Lives on one event loop.
+/// Sends the query once the channel is active and waits for the matching response. Confined to one event loop.
 private final class AnswerHandler<Answer: Sendable>: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer

@@ -1,6 +1,6 @@
 package import NIOCore
 
-/// Cuts a TCP stream into messages, each behind two octets of length (RFC 1035 §4.2.2). At most 64 KiB are held.
+/// Splits a TCP stream into messages with two-byte length prefixes (RFC 1035 §4.2.2). Buffers at most 64 KiB.
 package struct MessageFrameDecoder: ByteToMessageDecoder {
     package typealias InboundOut = ByteBuffer
 
@@ -15,13 +15,13 @@ package struct MessageFrameDecoder: ByteToMessageDecoder {
     package mutating func decodeLast(
         context: ChannelHandlerContext, buffer: inout ByteBuffer, seenEOF: Bool
     ) throws -> DecodingState {
-        // Part of a message at the end of the stream is nothing.
+        // Discard a partial message at the end of the stream.
         while try decode(context: context, buffer: &buffer) == .continue {}
         return .needMoreData
     }
 }
 
-/// Puts the length before each message, in the same segment (RFC 7766 §8).
+/// Prefixes each message with its length, in the same TCP segment (RFC 7766 §8).
 package final class MessageFrameEncoder: ChannelOutboundHandler {
     package typealias OutboundIn = ByteBuffer
     package typealias OutboundOut = ByteBuffer

@@ -2,12 +2,12 @@ package import DNSWire
 package import NIOCore
 import NIOPosix
 
-/// A DNS server that is asked questions: over UDP, and over TCP when the answer was cut.
+/// A client for one DNS server. Queries use UDP and fall back to TCP if the response is truncated.
 package struct NameServer: Sendable {
     package let address: SocketAddress
-    /// For one attempt over UDP, and for all of an exchange over TCP.
+    /// The timeout for one UDP attempt, or for a whole TCP exchange.
     package var attemptTime: Duration = .seconds(2)
-    /// How often it is asked over UDP when it is silent.
+    /// The maximum number of UDP attempts when the server does not respond.
     package var attempts = 3
 
     package init(_ address: SocketAddress) { self.address = address }
@@ -17,10 +17,10 @@ package struct NameServer: Sendable {
         package let transport: DNSTransport
     }
 
-    /// Why there is no answer, and how it was asked for last.
+    /// The reason a query failed, and the transport of the last attempt.
     package struct Failure: Error, Sendable, CustomStringConvertible {
         package let transport: DNSTransport
-        /// Goes on after the server's name.
+        /// A phrase that completes a sentence starting with the server's name.
         package let description: String
 
         fileprivate init(_ failure: DNSExchange.Failure, _ transport: DNSTransport) {
@@ -40,13 +40,13 @@ package struct NameServer: Sendable {
         }
     }
 
-    /// The whole answer to a question.
+    /// Sends a query over UDP and retries over TCP if the response is truncated.
     package func ask(_ question: Question) async throws(Failure) -> Reply {
         let reply = try await ask(question, over: .udp)
         return reply.message.flags.contains(.truncated) ? try await ask(question, over: .tcp) : reply
     }
 
-    /// The answer as it comes over one transport; over UDP it may be cut.
+    /// Sends a query over one transport. A UDP response may be truncated.
     package func ask(_ question: Question, over transport: DNSTransport) async throws(Failure) -> Reply {
         switch try await verdict(on: question, over: transport) {
         case .answer(let message): return Reply(message: message, transport: transport)
@@ -66,7 +66,7 @@ package struct NameServer: Sendable {
                     until: .now() + TimeAmount(attemptTime)
                 ) { octets, _ in
                     let verdict = Verdict(octets, id: id, question)
-                    // A datagram may be anybody's; over TCP the server has spoken.
+                    // A mismatched datagram may be spoofed, so keep waiting. A TCP message does come from the server.
                     if transport == .udp, case .other = verdict { return Verdict?.none }
                     return verdict
                 }
@@ -77,7 +77,7 @@ package struct NameServer: Sendable {
         }
     }
 
-    /// What a message from the server's address is to our question.
+    /// Whether a received message is the response to our query.
     private enum Verdict: Sendable {
         case answer(Message)
         case other(why: String)
@@ -93,7 +93,7 @@ package struct NameServer: Sendable {
             }
         }
 
-        /// Servers that cannot read a query may leave the question out.
+        /// Whether `message` matches the query. A server that cannot parse a query may omit the question section.
         private static func answers(_ message: Message, id: UInt16, _ question: Question) -> Bool {
             guard message.id == id, message.flags.contains(.response) else { return false }
             guard let echoed = message.questions.first else { return message.rcode != .noError }

@@ -1,24 +1,24 @@
 import DNSWire
 package import NIOCore
 
-/// Everything the DNS side of `regdns serve` is told.
+/// The DNS settings of `regdns serve`.
 package struct DNSServerConfiguration: Sendable {
-    /// Addresses for UDP and TCP; port 0: the kernel chooses one for both.
+    /// The addresses to listen on for UDP and TCP. Port 0 picks one free port for both.
     package var listen: [SocketAddress]
-    /// Sockets that are open already, at addresses of `listen`, and take the place of own ones.
+    /// Inherited sockets for addresses in `listen`, used instead of binding new ones.
     package var open: [OpenSocket] = []
-    /// Interfaces whose questions over UDP are answered past the kernel's IP and UDP, by AF_XDP.
+    /// The interfaces on which UDP queries are served through AF_XDP, bypassing the kernel's network stack.
     package var xdp: [String] = []
-    /// Hot-path threads per address.
+    /// The number of UDP worker threads per address.
     package var threads: Int
     package var view: ViewConfiguration
-    /// Networks whose questions for other names are forwarded; all others get REFUSED.
+    /// The client networks whose queries for external names are forwarded. Other clients get REFUSED.
     package var allowRecursion: [ClientNetwork]
     package var udpSizes = UDPSizes()
     package var tcp = TCPLimits()
-    /// What takes questions for those who write them down.
+    /// The taps that receive queries for the query log and dnstap.
     package var taps: [QueryTap] = []
-    /// Text of `version.bind`.
+    /// The TXT value of `version.bind`.
     package var version: String
 
     package init(
@@ -32,11 +32,11 @@ package struct DNSServerConfiguration: Sendable {
     }
 }
 
-/// A socket that somebody else has opened and goes on to hold when this process ends: what comes meanwhile waits in it.
+/// A socket that another process opened and holds on to. Queries queue up in it while this process restarts.
 package struct OpenSocket: Sendable {
     package let descriptor: Int32
     package let address: SocketAddress
-    /// Whether it takes connections; else datagrams.
+    /// True for a TCP listener, false for a UDP socket.
     package let isStream: Bool
 
     package init(descriptor: Int32, address: SocketAddress, isStream: Bool) {
@@ -46,23 +46,23 @@ package struct OpenSocket: Sendable {
     }
 }
 
-/// How long answers over UDP may be: as long as the client says that it can take (RFC 6891 section 6.2.5), within the
-/// bound of where it is.
+/// The size limits for UDP responses. The client's advertised size applies (RFC 6891 section 6.2.5), up to a maximum
+/// that depends on its network.
 package struct UDPSizes: Sendable {
-    /// What always arrives: the datagram fits into one packet wherever it goes (DNS flag day 2020).
+    /// A size that avoids fragmentation on any path (DNS flag day 2020).
     package static let whereverItGoes = Int(ErrorResponse.advertisedPayloadSize)
-    /// Octets of data that a datagram can have over IPv4.
+    /// The largest UDP payload over IPv4, in bytes.
     package static let most = 65_507
-    /// Octets of an answer for all types (ANY) at most, whatever the client takes, so that this server is no amplifier.
+    /// The size limit for ANY responses regardless of the client's advertised size, to prevent amplification.
     static let ofAny = 512
 
-    /// The bound for everybody, in octets.
+    /// The limit in bytes for clients outside `nearNetworks`.
     package var others: Int
-    /// The bound for clients of `nearNetworks`, where packets of several fragments arrive, too.
+    /// The limit in bytes for clients in `nearNetworks`, where fragmented packets are delivered reliably.
     package var near: Int
     package var nearNetworks: [ClientNetwork]
 
-    /// Bounds below 512 octets, which every client takes, and above what a datagram can have count as these.
+    /// Both limits are clamped between 512 bytes and the largest UDP payload.
     package init(
         others: Int = Self.whereverItGoes, near: Int = Self.whereverItGoes, nearNetworks: [ClientNetwork] = []
     ) {
@@ -71,10 +71,10 @@ package struct UDPSizes: Sendable {
         self.nearNetworks = nearNetworks
     }
 
-    /// The larger of both bounds.
+    /// The larger of the two limits.
     var longest: Int { max(others, near) }
 
-    /// Octets of the answer to a query at most.
+    /// Returns the maximum size in bytes of the response to a query.
     @inline(__always)
     func limit(_ parsed: ParsedQuery, client: @autoclosure () -> ClientAddress) -> Int {
         guard parsed.hasEDNS, parsed.udpPayloadSize > 512 else { return 512 }
@@ -85,7 +85,7 @@ package struct UDPSizes: Sendable {
     private func isNear(_ client: ClientAddress) -> Bool { nearNetworks.contains { $0.contains(client) } }
 }
 
-/// Why the DNS side cannot start: which flag, which value, why.
+/// A startup error of the DNS server, with the flag and value that caused it.
 package struct DNSServerError: Error, CustomStringConvertible, Sendable {
     /// The flag to look at, such as `--dns`.
     package let flag: String

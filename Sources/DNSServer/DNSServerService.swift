@@ -7,7 +7,7 @@ package import RegistryStore
 import ServiceLifecycle
 import Synchronization
 
-/// The DNS side as a service: the view, UDP threads, TCP, and what asks elsewhere.
+/// The DNS server as a service. It runs the view, the UDP workers, the TCP server and forwarding.
 package final class DNSServerService: Service {
     package let view: DNSView
     package let totals = EngineTotals()
@@ -18,10 +18,10 @@ package final class DNSServerService: Service {
     private let stubs: StubMatcher?
     private let logger: Logger
     private let bound: Mutex<Bound?> = Mutex(nil)
-    /// Of each thread and event loop.
+    /// One histogram per thread and event loop.
     private let latencies: Mutex<[LatencyHistogram]> = Mutex([])
 
-    /// What `bind` made and `run` uses.
+    /// The resources that `bind` creates and `run` uses.
     private struct Bound: Sendable {
         var workers: [UDPWorker]
         var xdp: [XDPInterface] = []
@@ -31,7 +31,7 @@ package final class DNSServerService: Service {
         var explainer: Explainer
     }
 
-    /// The view follows the registry from here on.
+    /// Creates the service and subscribes its view to the registry.
     package init(
         configuration: DNSServerConfiguration, registry: Registry, clock: RegistryClock, forwarder: Forwarder,
         stubs: StubMatcher?, logger: Logger
@@ -46,20 +46,20 @@ package final class DNSServerService: Service {
         view.restoreReservations(from: registry)
         registry.addObserver(view)
         if let stubs { registry.addObserver(stubs) }
-        // What it took to read the registry and to fill the view is not needed again.
+        // Return the memory used for loading the registry and filling the view to the system.
         _ = malloc_trim(0)
     }
 
-    /// Answers by another configuration from now on: see `DNSView.use`.
+    /// Applies a new configuration. See `DNSView.use`.
     ///
-    /// - Parameter allowRecursion: whose questions for other names are forwarded.
+    /// - Parameter allowRecursion: The client networks whose queries for external names are forwarded.
     package func use(_ configuration: ViewConfiguration, allowRecursion: [ClientNetwork]) {
         view.use(configuration)
         stubs?.use(configuration)
         bound.withLock { $0?.deferred }?.allow(allowRecursion)
     }
 
-    /// Binds every address, UDP and TCP, and returns them with their real ports.
+    /// Binds UDP and TCP on every address and returns the addresses with their actual ports.
     package func bind() async throws -> [SocketAddress] {
         let slowQueries = SlowQueryQueue(engine: try makeEngine(stepBudget: nil), totals: totals, clock: clock)
         let deferred = DeferredAnswers(
@@ -98,7 +98,7 @@ package final class DNSServerService: Service {
         return addresses
     }
 
-    /// Whether an IPv6 wildcard must leave IPv4 alone: another listener has the same port there.
+    /// Whether an IPv6 listener must be IPv6-only because an IPv4 listener uses the same port.
     private func isOnlyIPv6(_ address: SocketAddress) -> Bool {
         guard case .v6 = address, let port = address.port, port != 0 else { return false }
         return configuration.listen.contains { other in
@@ -107,7 +107,7 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// Listens on TCP: on the sockets that are open for it, else on one of its own.
+    /// Listens on TCP, using inherited sockets if there are any.
     private func listen(
         _ tcp: TCPServer, _ wanted: SocketAddress, _ open: [OpenSocket]
     ) async throws -> (SocketAddress, [any Channel]) {
@@ -115,7 +115,7 @@ package final class DNSServerService: Service {
             var channels: [any Channel] = []
             for socket in open where socket.isStream { channels.append(try await tcp.take(socket.descriptor)) }
             if !channels.isEmpty { return (wanted, channels) }
-            // Whoever has opened the one for datagrams has found the port.
+            // An inherited UDP socket has already fixed the port.
             if !open.isEmpty { return (wanted, [try await tcp.bind(wanted, onlyIPv6: isOnlyIPv6(wanted))]) }
         } catch {
             throw DNSServerError(flag: "--dns", value: wanted.hostPortText, reason: Self.reason(error))
@@ -124,14 +124,15 @@ package final class DNSServerService: Service {
         return (address, [channel])
     }
 
-    /// Finds a port that UDP and TCP both have free, and listens on TCP.
+    /// Finds a port that is free for both UDP and TCP, and listens on TCP.
     private func bindTCP(_ tcp: TCPServer, _ wanted: SocketAddress) async throws -> (SocketAddress, any Channel) {
         var attempts = wanted.port == 0 ? 16 : 1
         while true {
             attempts -= 1
             var address = wanted
             do {
-                // Unshared, so that somebody else's port is noticed; the threads' shared sockets follow at once.
+                // Bind without port sharing first, to detect another process on the port. The workers' shared sockets
+                // are bound right afterwards.
                 let descriptor = try DatagramSocket.bind(wanted, sharesPort: false, onlyIPv6: isOnlyIPv6(wanted))
                 address.port = DatagramSocket.port(of: descriptor)
                 DatagramSocket.close(descriptor)
@@ -168,7 +169,7 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// Threads for what arrives at an interface: one for each of its queues, as far as there are threads.
+    /// Creates the AF_XDP workers for an interface: one per receive queue, up to the configured thread count.
     private func makeWorkers(
         past ordinary: OrdinarySockets, at name: String, _ deferred: DeferredAnswers
     ) throws -> (XDPInterface, [UDPWorker]) {
@@ -223,7 +224,7 @@ package final class DNSServerService: Service {
         return "\(error)"
     }
 
-    /// Serves until graceful shutdown; `bind` comes first.
+    /// Serves until graceful shutdown. Call `bind` first.
     package func run() async throws {
         guard let bound = bound.withLock({ $0 }) else { return }
         for worker in bound.workers { try worker.start() }
@@ -232,7 +233,7 @@ package final class DNSServerService: Service {
             group.addTask { await self.reclaimRegularly() }
             await withGracefulShutdownHandler {
                 await withTaskCancellationHandler {
-                    // Ends when the deferred answers end, which `stop` brings about.
+                    // Returns when the deferred-answer task ends, which `stop` causes.
                     await group.next()
                 } onCancel: {
                     self.stop(bound)
@@ -244,9 +245,9 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// What the DNS answers to a question, and why, for who asks as a namespace. Without `bind` there is no answer.
+    /// Resolves a question on behalf of a namespace and explains the response. Returns SERVFAIL before `bind`.
     ///
-    /// - Parameter client: the IP address that is asked from, for which names of others are asked for or not.
+    /// - Parameter client: The caller's IP address, which decides whether external names are forwarded.
     package func explain(
         _ question: Question, for namespace: Namespace, from client: String?
     ) async -> AnswerExplanation {
@@ -262,7 +263,7 @@ package final class DNSServerService: Service {
         for interface in bound.xdp { interface.detach() }
         for worker in bound.workers { worker.stop() }
         guard !configuration.open.isEmpty else { return bound.deferred.stop() }
-        // What was taken out of a socket that outlives this server is answered: nobody else has it.
+        // Finish the queries already read from inherited sockets, because the next process will not see them.
         Task {
             for worker in bound.workers { await worker.ended() }
             await bound.tcp.hasHeardAll()
@@ -270,15 +271,16 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// Frees retired answers also when nothing is written any more, and follows the addresses of interfaces.
+    /// Once a second, frees retired responses (even if there are no writes) and refreshes the AF_XDP interface
+    /// addresses.
     private func reclaimRegularly() async {
         var names = view.counts.names
         while !Task.isCancelled {
             do { try await Task.sleep(for: .seconds(1)) } catch { return }
             view.reclaim()
-            // What has grown leaves behind what it has outgrown, and malloc keeps that unless it is told: 40 octets for
-            // each of a million registrations. It takes 10 ms then; where much was freed here and there, it would keep
-            // writers waiting for half a second.
+            // Growing tables leave their old storage behind, about 40 bytes per registration, and malloc retains it
+            // until trimmed. Trimming after growth takes 10 ms for a million registrations. After many scattered frees
+            // it would block writers for half a second.
             let now = view.counts.names
             if now - names > 10_000 + names / 8 { _ = malloc_trim(0) }
             if abs(now - names) > 10_000 + names / 8 { names = now }
@@ -286,7 +288,7 @@ package final class DNSServerService: Service {
         }
     }
 
-    /// How long answers took: what this node knew, and what it had to ask others for.
+    /// The response latencies of locally answered (`own`) and forwarded (`others`) queries.
     package var latency: (own: LatencyCounts, others: LatencyCounts) {
         var own = LatencyCounts()
         var others = LatencyCounts()
@@ -295,7 +297,7 @@ package final class DNSServerService: Service {
         return (own, others)
     }
 
-    /// Figures of the transports for metrics and status.
+    /// The transport counters, for metrics and status.
     package var transportCounts: [(name: String, help: String, value: UInt64)] {
         guard let bound = bound.withLock({ $0 }) else { return [] }
         let tcp = bound.tcp.counters
@@ -362,18 +364,18 @@ package final class DNSServerService: Service {
         ]
     }
 
-    /// Listens for TCP, once `bind` has returned.
+    /// The TCP listener channels. Empty until `bind` returns.
     package var listeners: [any Channel] { bound.withLock { $0?.channels ?? [] } }
 
-    // MARK: What the threads say of themselves
+    // MARK: Thread health
 
-    /// Interfaces that are answered by AF_XDP, and how; nil: none.
+    /// The interfaces served by AF_XDP and their modes, or nil if there are none.
     package var interfaces: String? {
         let all = bound.withLock { $0?.xdp ?? [] }.filter { $0.queueCount > 0 }
         return all.isEmpty ? nil : all.map { "\($0.name) (\($0.mode))" }.joined(separator: ", ")
     }
 
-    /// Signs of life of the UDP threads and of the event loops that answer over TCP.
+    /// The liveness signals of the UDP threads and the TCP event loops.
     package var signsOfLife: [LifeSign] {
         guard let bound = bound.withLock({ $0 }) else { return [] }
         return bound.workers.enumerated().map { number, worker in
@@ -381,7 +383,7 @@ package final class DNSServerService: Service {
         } + bound.tcp.signsOfLife
     }
 
-    /// Threads that answer nobody for now, since their socket is lost, by address.
+    /// The UDP threads that currently have no socket, grouped by address.
     package var lostSockets: [LostSockets] {
         guard let (workers, xdp) = bound.withLock({ $0.map { ($0.workers, $0.xdp.map(\.place)) } }) else { return [] }
         return Dictionary(grouping: workers, by: \.address).compactMap { address, workers in
@@ -394,16 +396,16 @@ package final class DNSServerService: Service {
     }
 }
 
-/// UDP threads without a socket; the other threads of the address get their questions.
+/// The UDP threads of one address that have lost their socket. The remaining threads receive their queries.
 package struct LostSockets: Sendable, CustomStringConvertible {
     package let address: String
     package let threads: Int
     package let threadsInAll: Int
-    /// Whether ordinary sockets answer in their place.
+    /// Whether these are AF_XDP threads, for which the ordinary sockets take over.
     let haveSubstitute: Bool
     package let reason: String
 
-    /// Whether nobody is left who answers at the address.
+    /// Whether no thread serves the address any more.
     package var isAll: Bool { threads == threadsInAll && !haveSubstitute }
 
     package var description: String {

@@ -1,8 +1,8 @@
-/// Why bytes or text are no DNS name, record or message. Small: what, and the offset where it was found.
+/// An error in a DNS name, record or message, with the offset at which it was found.
 public enum WireError: Error, Hashable, Sendable {
     /// The input ends before the item does.
     case truncated(offset: Int)
-    /// Octets are left where the item should end.
+    /// Extra octets follow the end of the item.
     case trailingOctets(offset: Int)
     /// A label of more than 63 octets.
     case labelTooLong(offset: Int)
@@ -14,18 +14,18 @@ public enum WireError: Error, Hashable, Sendable {
     case badEscape(offset: Int)
     /// A label type other than 00 and 11 (RFC 6891 §5 retired 01).
     case reservedLabelType(offset: Int)
-    /// A compression pointer where none may be, or one that does not point backwards.
+    /// A compression pointer that is not allowed here or does not point backwards.
     case badPointer(offset: Int)
-    /// A name inside a message that is cut, too long, or points where it may not.
+    /// A name in a message that is truncated, is too long, or has an invalid compression pointer.
     case badName(offset: Int)
-    /// RDATA that does not have the form of its type.
+    /// RDATA that is not valid for its type.
     case badRDATA(type: RRType, offset: Int)
     /// A message of more than 65,535 octets.
     case messageTooLong(offset: Int)
 }
 
 extension WireError: CustomStringConvertible {
-    /// What is wrong and where, as half a sentence.
+    /// The problem and its offset, as a phrase to embed in an error message.
     public var description: String {
         switch self {
         case .truncated(let offset): "truncated at byte \(offset)"

@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What the forms do.
+/// The handlers for forms that register, change and deregister instances.
 extension DashboardDoor {
     private func checkWriting(_ visit: Visit) throws(APIError) {
         guard !visit.mayWrite else { return }
@@ -50,7 +50,7 @@ extension DashboardDoor {
         }
     }
 
-    /// The instance that a change is about.
+    /// Returns the instance to change. Throws if it does not exist or the user may not write.
     private func changed(_ id: String, _ visit: Visit) async throws(APIError) -> ShownInstance {
         try checkWriting(visit)
         guard let instance = try await ShownInstance(id, in: visit.namespace, registry, api) else {

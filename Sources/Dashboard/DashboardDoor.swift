@@ -2,12 +2,12 @@ package import HTTPServer
 import JSON
 package import RegistryStore
 
-/// Pages for people, below `/ui/`.
+/// The web dashboard under `/ui/`.
 ///
-/// They are whole without a script. What they show comes from the registry and from what the API answers, and what they
-/// change goes through the API: whoever signs in may here what his token allows him there.
+/// Pages work without JavaScript. They read from the registry and the HTTP API, and all changes go through the API, so
+/// a user has the same permissions as their token has there.
 package struct DashboardDoor: Sendable {
-    /// Changes beside the list of services.
+    /// The number of recent changes shown next to the service list.
     private static let newsRows = 14
 
     let registry: Registry
@@ -19,11 +19,11 @@ package struct DashboardDoor: Sendable {
     let externalKeys: @Sendable () async throws(APIError) -> Registry?
 
     /// - Parameters:
-    ///   - api: what the API answers.
-    ///   - serviceNames: at which names the DNS answers with all instances of a service.
-    ///   - times: when things have changed.
-    ///   - traffic: what the DNS had to do of late, the newest last.
-    ///   - externalKeys: with the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
+    ///   - api: Calls the HTTP API in process.
+    ///   - serviceNames: Returns the DNS names that resolve to all instances of a service.
+    ///   - times: Maps revisions to times.
+    ///   - traffic: Returns recent DNS traffic samples, newest last.
+    ///   - externalKeys: With the etcd store, returns the copy of the cluster's keys outside the SkyDNS prefix.
     package init(
         registry: Registry, api: InnerCalls, manners: DashboardManners,
         serviceNames: @escaping @Sendable (String, Namespace) -> [String] = { _, _ in [] },
@@ -102,7 +102,7 @@ package struct DashboardDoor: Sendable {
         _ visit: Visit, _ title: String, _ place: Link.Place, isLive: Bool = true, service: String? = nil
     ) async -> Page {
         let status = visit.seesServer ? try? await api.document("/api/v1/status") : nil
-        // Events are those of one namespace.
+        // An event stream covers one namespace, so operator pages poll instead.
         let events = isLive && visit.sight != .all ? Link(.events, ["service_name": service]) : nil
         return Page(
             visit: visit, server: .init(node: registry.node, status: status), title: title, place: place,
@@ -162,7 +162,7 @@ package struct DashboardDoor: Sendable {
         return await page(visit, "Changes", .changes).answer { content.write(into: &$0) }
     }
 
-    /// The feed of the API, for those whom the page's cookie lets in.
+    /// Serves the API's event stream, authenticated by the dashboard's cookie.
     private func events(_ visit: Visit) async throws(APIError) -> HTTPAnswer {
         guard visit.sight != .all else {
             throw APIError(.notFound, "No event stream", detail: "Pages opened with the operator token use polling.")
@@ -215,7 +215,7 @@ package struct DashboardDoor: Sendable {
         }
         let content = ResolvePage(visit: visit, name: name, type: type, answer: answer, problem: problem)
         let title = name.isEmpty ? "Resolve" : type.isEmpty ? name : "\(name) \(type)"
-        // Each answer has another order, and is a question to be counted: it stays until somebody asks again.
+        // Do not refresh: each lookup counts as a query and returns its records in a different order.
         return await page(visit, title, .resolve, isLive: false).answer { content.write(into: &$0) }
     }
 }

@@ -1,14 +1,15 @@
 package import HTTPServer
 
-/// How the dashboard speaks with browsers: it refuses by pages, and knows who asks by a cookie.
+/// The dashboard's HTTP conventions: errors are HTML pages, and the token is in a cookie.
 package struct DashboardManners: DoorManners {
-    /// Whether there is anybody to tell apart.
+    /// Whether authentication is enabled.
     let looksAtTokens: Bool
 
     package init(looksAtTokens: Bool) { self.looksAtTokens = looksAtTokens }
 
     package func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
-        // Browsers send cookies to every port of a machine: one may be for another server.
+        // Browsers send cookies to every port of a host, so without authentication the cookie may belong to another
+        // server.
         guard looksAtTokens, let token = Cookies.value(Cookies.token, in: call) else { return .none }
         return .token(token)
     }
@@ -32,7 +33,7 @@ package struct DashboardManners: DoorManners {
 
     static let type = "text/html; charset=utf-8"
 
-    /// Nothing but our own files is loaded, and no script or style stands in a page.
+    /// The content security policy: only the dashboard's own files, and no inline scripts or styles.
     private static let policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
         + "form-action 'self'; frame-ancestors 'none'; base-uri 'none'"
@@ -40,7 +41,7 @@ package struct DashboardManners: DoorManners {
     package func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) {
         answer.headers[.contentSecurityPolicy] = Self.policy
         answer.headers[.xContentTypeOptions] = "nosniff"
-        // Other sites learn nothing of names; the sign-in learns where to go back to.
+        // Names in URLs must not leak to other sites, but sign-in needs the referrer to redirect back.
         answer.headers[.referrerPolicy] = "same-origin"
         if answer.headers[.cacheControl] == nil { answer.headers[.cacheControl] = "no-store" }
         answer.headers.append(.vary, "Accept-Encoding")

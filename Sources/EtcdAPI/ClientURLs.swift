@@ -6,43 +6,43 @@ package struct EtcdAddress: Sendable, Hashable {
     /// An IP address without brackets, or a host name.
     package let host: String
     package let port: Int
-    /// Whether TLS is spoken there.
+    /// Whether the address uses TLS.
     package let isTLS: Bool
 
     package init(host: String, port: Int, isTLS: Bool = false) {
         self.isTLS = isTLS
-        // A listener for both families shows IPv4 clients so; their tools want the address itself.
+        // A dual-stack listener reports IPv4 addresses in IPv4-mapped form, but etcd tools expect plain IPv4.
         let mapped = "::ffff:"
         self.host = host.hasPrefix(mapped) && host.contains(".") ? String(host.dropFirst(mapped.count)) : host
         self.port = port
     }
 
-    /// Nil for what is no address of the internet.
+    /// Returns nil if `address` is not an IP address.
     init?(_ address: SocketAddress?) {
         guard let address, let host = address.ipAddress, let port = address.port else { return nil }
         self.init(host: host, port: port)
     }
 
-    /// Nil for a host name.
+    /// The socket address, or nil if `host` is a host name.
     var socketAddress: SocketAddress? { try? SocketAddress(ipAddress: host, port: port) }
 
-    /// Whether it stands for every address of the node, and so leads nowhere by itself.
+    /// Whether this is a wildcard address, which a client cannot connect to.
     var isWildcard: Bool { host == "0.0.0.0" || host == "::" || host.isEmpty }
 
     var url: String { (isTLS ? "https://" : "http://") + HostPort.text(host, port) }
 }
 
-/// The URLs that lists of members name: clients call there whatever comes next.
+/// Computes the client URLs in member lists. Clients send their later requests to these URLs.
 struct ClientURLs: Sendable {
-    /// What the operator says; without any, the URLs follow from the address that was called.
+    /// The URLs that the operator configured. If empty, URLs are derived from the address that the client connected to.
     let advertised: [String]
-    /// Where the etcd port listens; may be empty.
+    /// Returns the addresses of the etcd port. May be empty.
     let listening: @Sendable () -> [EtcdAddress]
 
-    /// URLs that reach the etcd door of this node from where the client is: the address it has reached already, or
-    /// from another listener that of the etcd port.
+    /// Returns URLs at which the client can reach this node's etcd API: the address it connected to, or the etcd port's
+    /// address if it connected to another listener.
     ///
-    /// - Parameter arrival: the address that the client has called; nil when it is not known.
+    /// - Parameter arrival: The local address of the client's connection, or nil if unknown.
     func reachable(from arrival: EtcdAddress?) -> [String] {
         guard advertised.isEmpty else { return advertised }
         let addresses = listening()

@@ -1,10 +1,10 @@
 import RegistryStore
 
-/// The index of creation that etcd's v2 updates keep and a flat store does not know.
+/// Remembers `createdIndex` across v2 updates, because the flat store does not preserve it.
 ///
-/// Of a key of which nothing is noted the last write was a set, which creates it anew. Bounded: at the bound notes that
-/// no longer hold are dropped, and while that does not help nothing new is noted: such keys show their last index as
-/// that of their creation. With a data directory notes are kept over restarts.
+/// A key without a note was last written by a set, which recreates it. When the limit is reached, stale notes are
+/// dropped. If that frees no room, new notes are not recorded, and those keys report their `modifiedIndex` as
+/// `createdIndex`. With a data directory, notes are persisted across restarts.
 struct CreationMemory: Sendable {
     struct Note: Sendable {
         let modifiedIndex: Int64
@@ -15,7 +15,7 @@ struct CreationMemory: Sendable {
             self.createdIndex = createdIndex
         }
 
-        /// Of bytes that were kept; nil for others.
+        /// Decodes a persisted note. Returns nil if the bytes are malformed.
         init?(_ bytes: [UInt8]) {
             var reader = ByteReader(bytes)
             guard let modified = try? reader.fixed64(), let created = try? reader.fixed64(), reader.isAtEnd else {
@@ -34,32 +34,32 @@ struct CreationMemory: Sendable {
 
     private(set) var notes: [[UInt8]: Note] = [:]
     private var patience = 0
-    /// Notes that were not taken, or dropped, at the bound.
+    /// The number of notes that were rejected or dropped because of the limit.
     private(set) var forgotten = 0
     let bound: Int
 
     init(bound: Int) { self.bound = bound }
 
-    /// The index at which a key was created, for its state at `modifiedIndex`.
+    /// Returns the `createdIndex` of the version of `key` that was written at `modifiedIndex`.
     func createdIndex(of key: [UInt8], modifiedIndex: Int64) -> Int64 {
         guard let note = notes[key], note.modifiedIndex == modifiedIndex else { return modifiedIndex }
         return note.createdIndex
     }
 
-    /// Whether there is room for a note only once those that no longer hold are gone.
+    /// Whether stale notes should be pruned to make room for a note on `key`.
     func needsPruning(for key: [UInt8]) -> Bool { notes[key] == nil && notes.count >= bound && patience <= 0 }
 
-    /// Puts in the notes that still hold; gives the keys of the others.
+    /// Replaces the notes with those that are still valid, and returns the keys of the dropped ones.
     mutating func prune(to kept: [[UInt8]: Note]) -> [[UInt8]] {
         let gone = notes.keys.filter { kept[$0] == nil }
         forgotten += gone.count
         notes = kept
-        // A memory full of what matters is not searched again for every write.
+        // Avoid rescanning on every write when the table is full of valid notes.
         patience = bound / 4
         return gone
     }
 
-    /// False when there is no room.
+    /// Records a note. Returns false if there is no room.
     mutating func keep(_ note: Note, of key: [UInt8]) -> Bool {
         guard notes[key] != nil || notes.count < bound else {
             patience -= 1
@@ -70,6 +70,6 @@ struct CreationMemory: Sendable {
         return true
     }
 
-    /// Forgets the creation of a key that was set anew or removed; false when there was no note of it.
+    /// Removes the note of a key that was recreated or deleted. Returns false if there was none.
     mutating func drop(_ key: [UInt8]) -> Bool { !notes.isEmpty && notes.removeValue(forKey: key) != nil }
 }

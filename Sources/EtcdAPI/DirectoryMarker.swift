@@ -1,36 +1,36 @@
 import JSON
 import RegistryStore
 
-/// What the store keeps of a directory that was put, in a namespace of its own: that it is there, and when it ends.
+/// The store entry that records an explicitly created v2 directory and its expiry. Markers have their own namespace.
 ///
-/// Values are JSON objects, so that programs which read all keys of a cluster as services take no harm.
+/// Values are JSON objects so that they do not break programs that parse every key of an etcd cluster as a service.
 struct DirectoryMarker: Sendable, Hashable {
-    /// Unix milliseconds; nil when it stays.
+    /// The expiry time in Unix milliseconds, or nil if the directory has no TTL.
     var end: Int64?
 
-    /// No layout takes such keys for services.
+    /// The prefix of marker keys. No key layout interprets such keys as services.
     private static let prefix = Array("dir".utf8)
-    /// The key of the last operation on directories; what follows it tells several such keys apart.
+    /// The key that holds the latest `DirectoryOperation`. A suffix distinguishes several such keys.
     static let operationKey = Array("last".utf8)
 
     static func key(of path: [UInt8]) -> [UInt8] { prefix + path }
 
-    /// The directory of a marker's key; nil for other keys of the namespace.
+    /// Returns the directory path for a marker key, or nil for other keys in the namespace.
     static func path(of key: [UInt8]) -> [UInt8]? {
         guard key.starts(with: prefix), key.count > prefix.count + 1 else { return nil }
         return Array(key.dropFirst(prefix.count))
     }
 
-    /// All markers that a store holds.
+    /// Returns all markers of a tenant.
     ///
-    /// - Parameter namespace: of a tenant's directories.
+    /// - Parameter namespace: The tenant's directories namespace.
     static func all(in registry: Registry, of namespace: Namespace) -> [Entry] {
         let keys = KeyRange(prefix: prefix)
         return registry.range(namespace: namespace, lower: keys.lower, upper: keys.upper).entries
     }
 
-    /// Where a cluster of etcd keeps those of the default tenant: below a label that v2 hides and no name of the domain
-    /// has.
+    /// Returns where an external etcd cluster stores the default tenant's markers: under `_regdns`, which v2 listings
+    /// hide and which is not a label of any name in the domain.
     static func places(below prefix: [UInt8]) -> [MirrorPlace] {
         [("_regdns/directories/", key(of: prefix)), ("_regdns/last", operationKey)].map { name, here in
             MirrorPlace(
@@ -38,7 +38,7 @@ struct DirectoryMarker: Sendable, Hashable {
         }
     }
 
-    /// The markers that a store holds of a directory and of those below it.
+    /// Returns the markers of the directory at `path` and of its descendants.
     static func all(in registry: Registry, of namespace: Namespace, at path: [UInt8]) -> [Entry] {
         let below = KeyRange(prefix: key(of: path) + [UInt8(ascii: "/")])
         let entries = registry.range(namespace: namespace, lower: below.lower, upper: below.upper).entries
@@ -47,7 +47,7 @@ struct DirectoryMarker: Sendable, Hashable {
 
     init(end: Int64?) { self.end = end }
 
-    /// Of a stored value; what cannot be read is a directory that stays.
+    /// Decodes a stored marker. A malformed value is treated as a directory without a TTL.
     init(_ entry: Entry) {
         let value = entry.storedValue.flatMap { try? JSONValue.parse($0) }
         end = value?.member("ends")?.int64Value
@@ -58,15 +58,16 @@ struct DirectoryMarker: Sendable, Hashable {
     }
 }
 
-/// What was done last to a directory, as the nodes of a cluster tell each other with the very transaction that did it.
+/// The latest operation on a directory. It is written in the same transaction as the operation, to inform the other
+/// nodes that share an etcd cluster.
 ///
-/// Without it the others would see keys come and go, but not that a directory went, whether its time was over, or that
-/// one was touched that has no marker. It also moves the cluster's revision where nothing else does.
+/// Without it they would see only key changes. They could not detect that a directory was deleted, that it expired, or
+/// that a directory without a marker was updated. It also advances the cluster's revision when no other key changes.
 struct DirectoryOperation: Sendable, Hashable {
     struct Directory: Sendable, Hashable {
-        /// The index of creation; 0 for that of the operation.
+        /// The `createdIndex`, or 0 if this operation created the directory.
         var created: Int64
-        /// Unix milliseconds.
+        /// The expiry time in Unix milliseconds.
         var end: Int64?
     }
 
@@ -74,10 +75,10 @@ struct DirectoryOperation: Sendable, Hashable {
     var path: [UInt8]
     var isRefresh = false
     var directory: Directory
-    /// What it was before; nil where it was none.
+    /// The directory before the operation, or nil if the path was not a directory.
     var previous: Directory?
 
-    /// Of a note about a directory; nil for others.
+    /// Returns nil if `note` is not about a directory.
     init?(_ note: WriteNote) {
         guard let directory = note.directory else { return nil }
         action = note.action
@@ -89,7 +90,7 @@ struct DirectoryOperation: Sendable, Hashable {
         }
     }
 
-    // MARK: In the store
+    // MARK: Serialization
 
     var value: [UInt8] {
         func object(_ directory: Directory) -> JSONValue {
@@ -105,7 +106,7 @@ struct DirectoryOperation: Sendable, Hashable {
         ).serialized()
     }
 
-    /// Of a stored value; nil for one that is none.
+    /// Decodes a stored value. Returns nil if it is malformed.
     init?(_ bytes: [UInt8]) {
         guard let value = try? JSONValue.parse(bytes),
             let action = value.member("action")?.stringValue.flatMap({ KeyspaceEvent.Action(rawValue: $0) }),
@@ -123,9 +124,10 @@ struct DirectoryOperation: Sendable, Hashable {
         previous = value.member("before").map(directory)
     }
 
-    /// The operation that a batch is. It comes last; a list that has it among other news is no operation.
+    /// Extracts the directory operation that `batch` represents. The operation key must be the last change. Returns nil
+    /// for a batch that also has unrelated changes, such as a relist.
     init?(in batch: ChangeBatch, of namespace: Namespace) {
-        // Most batches are one write of a key.
+        // Fast path: most batches write a single key.
         if batch.changes.count == 1, batch.concerns(namespace) { return nil }
         guard let last = batch.changes.last(where: { !$0.isReshown }), last.namespace.isDirectories(of: namespace),
             last.key.starts(with: DirectoryMarker.operationKey), let entry = last.current,
@@ -139,10 +141,10 @@ struct DirectoryOperation: Sendable, Hashable {
         self = operation
     }
 
-    /// Whether the directory went with all below it.
+    /// Whether the operation removed the directory and its contents.
     var removes: Bool { action == .delete || action == .expire }
 
-    /// The note of a writer elsewhere.
+    /// Reconstructs the `WriteNote` of the node that performed the operation.
     func note(life: (Int64) -> KeyspaceLife) -> WriteNote {
         func node(_ directory: Directory) -> KeyspaceNode {
             KeyspaceNode(
@@ -157,6 +159,6 @@ struct DirectoryOperation: Sendable, Hashable {
 }
 
 extension Namespace {
-    /// Whether it has the markers for another one's directories.
+    /// Whether this namespace holds the directory markers of `namespace`.
     func isDirectories(of namespace: Namespace) -> Bool { kind == .directories && isOfSameTenant(as: namespace) }
 }

@@ -1,41 +1,42 @@
 import RegistryStore
 
-/// What etcd's v2 tree knows of directories and a flat store does not: those that hold no key, the index at which each
-/// came to be, and when one ends.
+/// The v2 directory state that a flat store lacks: empty directories, each directory's `createdIndex`, and expiry
+/// times.
 ///
-/// The memory is this node's own; without it a directory is simply a prefix of the keys there are. It is bounded. At
-/// the bound directories without keys that nobody put are dropped, and while that does not help nothing new is
-/// remembered: such directories end with their last key. Those put explicitly are never dropped; one more is refused.
+/// This state is local to the node. Without it, a directory is just a prefix of existing keys. When the limit is
+/// reached, empty implicit directories are dropped. If that frees no room, new implicit directories are not recorded
+/// and disappear with their last key. Explicitly created directories are never dropped; creating another one fails
+/// instead.
 struct DirectoryMemory: Sendable {
     struct Counts: Sendable, Equatable {
         var directories = 0
-        /// Directories that were not remembered, or forgotten, at the bound.
+        /// The number of directories that were not recorded, or were dropped, because of the limit.
         var forgotten = 0
     }
 
     private var root = RememberedDirectory(createdIndex: 0)
     private var patience = 0
-    /// The directories that end here.
+    /// The expiry times of the directories that this key space expires.
     private var ends: [[UInt8]: DirectoryEnd] = [:]
-    /// The same in order, with some whose end is another by now, or that are gone.
+    /// `ends` in expiry order. May contain stale items for directories that were renewed or removed.
     private var queue = EndQueue()
     private(set) var counts = Counts()
-    /// The most directories.
+    /// The maximum number of directories.
     let bound: Int
 
     init(bound: Int) { self.bound = bound }
 
-    /// The directory at a path, which must be clean; the root is always there.
+    /// Returns the directory at a clean path. The root always exists.
     func directory(at path: ArraySlice<UInt8>) -> RememberedDirectory? {
         root.directory(at: path)
     }
 
-    /// Remembers a directory and those above it.
+    /// Records a directory and its ancestors.
     ///
     /// - Parameters:
-    ///   - path: a clean path; empty for the root, which needs no memory.
-    ///   - hasKeys: whether the store holds keys below a path; asked only when the memory is full.
-    ///   - createdIndex: the index to note for the directory at a path that is not known yet.
+    ///   - path: A clean path. The root is the empty path and is not recorded.
+    ///   - hasKeys: Whether the store has keys below a path. Called only when the limit is reached.
+    ///   - createdIndex: Returns the index to record for a directory that is not known yet.
     mutating func remember(
         _ path: ArraySlice<UInt8>, hasKeys: ([UInt8]) -> Bool, createdIndex: (ArraySlice<UInt8>) -> Int64
     ) {
@@ -46,12 +47,12 @@ struct DirectoryMemory: Sendable {
         counts.directories += missing
     }
 
-    /// Whether a directory can be remembered; makes room for it.
+    /// Whether there is room to record a directory. Prunes the tree if necessary.
     mutating func hasRoom(for path: ArraySlice<UInt8>, hasKeys: ([UInt8]) -> Bool) -> Bool {
         makeRoom(for: missing(path), hasKeys: hasKeys)
     }
 
-    /// How many directories at and above a path are not known.
+    /// Returns how many of `path` and its ancestors are not recorded.
     private func missing(_ path: ArraySlice<UInt8>) -> Int {
         let names = path.split(separator: UInt8(ascii: "/"))
         var known = root
@@ -69,7 +70,7 @@ struct DirectoryMemory: Sendable {
             let left = root.size - 1
             counts.forgotten += counts.directories - left
             counts.directories = left
-            // A memory full of what matters is not searched again for every write.
+            // Avoid rescanning on every write when the tree is full of directories that are in use.
             patience = bound / 4
         }
         guard counts.directories + missing <= bound else {
@@ -79,9 +80,9 @@ struct DirectoryMemory: Sendable {
         return true
     }
 
-    /// Notes of a directory that is remembered that it was put explicitly, and when it ends; nil when it stays.
+    /// Marks a recorded directory as explicitly created and sets its expiry (nil for no TTL).
     ///
-    /// - Parameter isEndedHere: false when others see to its end.
+    /// - Parameter isEndedHere: False if another key space expires the directory.
     mutating func hold(_ path: [UInt8], until end: DirectoryEnd?, isEndedHere: Bool = true) {
         root.update(path.split(separator: UInt8(ascii: "/"))[...]) { directory in
             directory.isExplicit = true
@@ -95,17 +96,17 @@ struct DirectoryMemory: Sendable {
         for (path, end) in ends { queue.add(path, end: end.monotonic) }
     }
 
-    /// Gives every directory that ends here its whole time once more, when nobody could have done so for more than half
-    /// of the shortest time, as leases get theirs. O(n).
+    /// Resets every directory's TTL after a process pause longer than half the shortest TTL, because clients could not
+    /// refresh during the pause. Leases are extended in the same way. O(n).
     mutating func extend(afterPause milliseconds: Int64, now: Moment) {
         guard let shortest = ends.values.map(\.length).min(), milliseconds > shortest / 2 else { return }
         for (path, end) in ends { hold(path, until: end.extended(now: now)) }
     }
 
-    /// Whether a directory is to end.
+    /// Whether any directory is scheduled to expire.
     var hasEnds: Bool { !ends.isEmpty }
 
-    /// Notes that nobody holds a directory any more: it lives on with those below it.
+    /// Marks a directory as no longer explicit. It remains only if it has subdirectories.
     mutating func release(_ path: [UInt8]) {
         ends[path] = nil
         root.update(path.split(separator: UInt8(ascii: "/"))[...]) { directory in
@@ -115,7 +116,6 @@ struct DirectoryMemory: Sendable {
         if root.directory(at: path[...])?.children.isEmpty == true { forget(path[...]) }
     }
 
-    /// Forgets everything.
     mutating func reset() {
         root = RememberedDirectory(createdIndex: 0)
         ends = [:]
@@ -123,7 +123,7 @@ struct DirectoryMemory: Sendable {
         counts.directories = 0
     }
 
-    /// The directory whose end came first, of those whose end is not after `now` (monotonic milliseconds).
+    /// Returns the directory with the earliest expiry at or before `now` (monotonic milliseconds).
     mutating func firstEnded(now: Int64) -> [UInt8]? {
         while let first = queue.first, first.end <= now {
             if ends[first.path]?.monotonic == first.end { return first.path }
@@ -132,7 +132,7 @@ struct DirectoryMemory: Sendable {
         return nil
     }
 
-    /// Forgets a directory and all below it.
+    /// Removes a directory and its descendants.
     mutating func forget(_ path: ArraySlice<UInt8>) {
         let removed = root.remove(path.split(separator: UInt8(ascii: "/"))[...])
         counts.directories -= removed?.size ?? 0
@@ -142,16 +142,16 @@ struct DirectoryMemory: Sendable {
     }
 }
 
-/// A directory that the tree remembers, with those below it.
+/// A recorded directory and its subdirectories.
 struct RememberedDirectory: Sendable {
     var createdIndex: Int64
-    /// Whether somebody put it, so that the store has a marker of it.
+    /// Whether a client created the directory explicitly, in which case the store has a marker for it.
     var isExplicit = false
-    /// When it ends with all below it; nil when it stays.
+    /// When the directory and its contents expire, or nil if it has no TTL.
     var end: DirectoryEnd?
     var children: [[UInt8]: RememberedDirectory] = [:]
 
-    /// The directory at a path that leads on from here.
+    /// Returns the directory at a path relative to this one.
     func directory(at path: ArraySlice<UInt8>) -> RememberedDirectory? {
         var current = self
         for name in path.split(separator: UInt8(ascii: "/")) {
@@ -161,7 +161,7 @@ struct RememberedDirectory: Sendable {
         return current
     }
 
-    /// Whether this directory or one below was put explicitly.
+    /// Whether this directory or a descendant was created explicitly.
     var holdsExplicit: Bool { isExplicit || children.values.contains { $0.holdsExplicit } }
 
     fileprivate mutating func update(
@@ -171,10 +171,11 @@ struct RememberedDirectory: Sendable {
         children[name]?.update(names.dropFirst(), change)
     }
 
-    /// This directory and all below it.
+    /// The number of directories in this subtree, including this one.
     fileprivate var size: Int { children.values.reduce(1) { $0 + $1.size } }
 
-    /// Puts in the directory at `path`, of which the part before `start` leads here, and those above it.
+    /// Inserts the directory at `path` and any missing ancestors. The part of `path` before `start` is this directory's
+    /// path.
     fileprivate mutating func insert(
         _ path: ArraySlice<UInt8>, from start: Int, createdIndex: (ArraySlice<UInt8>) -> Int64
     ) {
@@ -188,14 +189,14 @@ struct RememberedDirectory: Sendable {
         }
     }
 
-    /// Takes out the directory with these names below this one, with all below it.
+    /// Removes and returns the subtree at the given relative path components.
     fileprivate mutating func remove(_ names: ArraySlice<ArraySlice<UInt8>>) -> RememberedDirectory? {
         guard let name = names.first.map(Array.init) else { return nil }
         if names.count == 1 { return children.removeValue(forKey: name) }
         return children[name]?.remove(names.dropFirst())
     }
 
-    /// The paths of the directories below this one, whose own path is given.
+    /// Calls `body` with the path of each descendant. `path` is this directory's path.
     fileprivate func forEach(below path: [UInt8], _ body: ([UInt8]) -> Void) {
         for (name, directory) in children {
             let below = path + [UInt8(ascii: "/")] + name
@@ -204,7 +205,7 @@ struct RememberedDirectory: Sendable {
         }
     }
 
-    /// Drops every directory below that holds no key of the store and that nobody put.
+    /// Drops every descendant that contains no keys and no explicitly created directory.
     fileprivate mutating func prune(at path: [UInt8], keeping hasKeys: ([UInt8]) -> Bool) {
         for name in children.keys {
             let below = path + [UInt8(ascii: "/")] + name
@@ -217,16 +218,16 @@ struct RememberedDirectory: Sendable {
     }
 }
 
-/// When a directory ends.
+/// The expiry time of a directory.
 struct DirectoryEnd: Sendable, Equatable {
-    /// Milliseconds of the monotonic clock, which decides.
+    /// The deadline in monotonic milliseconds, which determines expiry.
     let monotonic: Int64
-    /// Unix milliseconds, which are shown.
+    /// The deadline in Unix milliseconds, which is reported to clients.
     let unix: Int64
-    /// How many milliseconds it was given.
+    /// The TTL in milliseconds.
     let length: Int64
 
-    /// With all of its time from now on, if that is later.
+    /// Returns the expiry with the full TTL restarted from `now`, if that is later.
     func extended(now: Moment) -> DirectoryEnd {
         let more = max(0, now.monotonic &+ length &- monotonic)
         return DirectoryEnd(monotonic: monotonic &+ more, unix: unix &+ more, length: length)

@@ -1,22 +1,22 @@
 import RegistryStore
 import Synchronization
 
-/// What the store says of directories, until the tree's memory takes it: an observer runs below the store's lock, where
-/// that memory must not be touched.
+/// Queues directory changes from the store until `DirectoryMemory` consumes them. Observers run under the store's lock,
+/// where `DirectoryMemory` must not be accessed.
 ///
-/// Own writes come by this way as well as those of other nodes, and what was there before the start.
+/// Local writes, other nodes' writes and the state at startup all arrive this way.
 final class DirectoryNews: RegistryObserver {
     enum Item: Sendable {
-        /// A directory was put, at the earliest at `index`.
+        /// A directory was created or updated. Its `createdIndex` is at most `index`.
         case put([UInt8], index: Int64, end: DirectoryEnd?)
-        /// Its marker went.
+        /// The directory's marker was removed.
         case released([UInt8])
-        /// It went with all below it.
+        /// The directory was removed with all its contents.
         case taken([UInt8])
     }
 
     struct Waiting: Sendable {
-        /// What was known does not hold any more: the markers are to be read from the store first.
+        /// Whether the recorded directories are invalid, so that the markers must be reloaded from the store first.
         var mustReload = true
         var items: [Item] = []
     }
@@ -26,7 +26,7 @@ final class DirectoryNews: RegistryObserver {
         var waiting: Waiting? = Waiting()
     }
 
-    /// News that wait; when more come, all is read again.
+    /// The maximum number of queued items. Exceeding it triggers a full reload.
     private static let itemsMax = 4096
 
     private let state = Mutex(State())
@@ -42,7 +42,7 @@ final class DirectoryNews: RegistryObserver {
         self.index = index
     }
 
-    /// What has come since the last call; nil for nothing.
+    /// Returns the changes since the last call, or nil if there are none.
     func take() -> Waiting? {
         state.withLock { $0.waiting.take() }
     }
@@ -51,7 +51,7 @@ final class DirectoryNews: RegistryObserver {
 
     func registryDidChange(_ batch: ChangeBatch) {
         if batch.restarts { return reload() }
-        // What is there already is read with the first look.
+        // Skip the first batch: the initial reload reads the existing content.
         guard state.withLock({ $0.hasBegun }) else { return state.withLock { $0.hasBegun = true } }
         let items = items(of: batch)
         guard !items.isEmpty else { return }
@@ -75,7 +75,7 @@ final class DirectoryNews: RegistryObserver {
         if let operation = DirectoryOperation(in: batch, of: namespace), operation.removes {
             items.append(.taken(operation.path))
         }
-        // A marker that comes and goes in one batch only moves the revision.
+        // A marker that is put and deleted in the same batch serves only to advance the revision.
         var wasThere: [[UInt8]: Bool] = [:]
         var last: [[UInt8]: Entry?] = [:]
         for change in batch.changes where change.namespace == markers {
@@ -93,7 +93,7 @@ final class DirectoryNews: RegistryObserver {
         return items
     }
 
-    /// What a marker says.
+    /// Converts a marker entry to a `put` item.
     func put(_ path: [UInt8], _ marker: Entry) -> Item {
         let now = clock.now
         let end = DirectoryMarker(marker).end.map { unix in

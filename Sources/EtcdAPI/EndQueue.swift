@@ -1,5 +1,5 @@
-/// Directories in the order of their ends: a binary heap. Of two that end at one moment the upper one comes first: it
-/// takes those below it along.
+/// A binary min-heap of directories, ordered by expiry time. On a tie the shorter path comes first, because expiring a
+/// parent also removes its descendants.
 struct EndQueue: Sendable {
     private struct Item: Sendable {
         let end: Int64
@@ -12,7 +12,7 @@ struct EndQueue: Sendable {
 
     var count: Int { items.count }
 
-    /// The first one and its end; nil when there is none.
+    /// The directory that expires first, or nil if the queue is empty.
     var first: (path: [UInt8], end: Int64)? { items.first.map { ($0.path, $0.end) } }
 
     mutating func add(_ path: [UInt8], end: Int64) {

@@ -2,52 +2,53 @@ package import GRPC
 package import HTTPServer
 import Synchronization
 
-/// What the etcd door has done since the start, for `/metrics`; a copy without further connection to the door.
+/// A snapshot of the etcd API's counters since startup, for `/metrics`.
 package struct EtcdCounters: Sendable, Equatable {
-    /// How requests of one method ended.
+    /// The request counts of one HTTP method, by outcome.
     package struct Outcomes: Sendable, Equatable {
-        /// Answered with 2xx or 3xx.
+        /// 2xx and 3xx responses.
         package var served = 0
-        /// Answered with 4xx.
+        /// 4xx responses.
         package var refused = 0
-        /// Answered with 501: asked for what this server does not serve.
+        /// 501 responses, for features that this server does not support.
         package var notAvailable = 0
-        /// Answered with any other 5xx.
+        /// All other 5xx responses.
         package var failed = 0
 
         package init() {}
     }
 
-    /// Requests that reached the handler, over any listener, by method in capitals; methods etcd does not know count
+    /// Requests that reached the handler on any listener, by uppercase method. Methods that etcd does not support count
     /// as `OTHER`.
     package var requests: [String: Outcomes] = [:]
-    /// Connections open now, and all that were accepted.
+    /// The number of open connections.
     package var connectionsOpen = 0
     package var connectionsAccepted = 0
-    /// Connections closed at once because the bound was reached.
+    /// Connections closed immediately because the connection limit was reached.
     package var connectionsOverLimit = 0
-    /// Connections that spoke HTTP/2.
+    /// Connections that used HTTP/2.
     package var http2Connections = 0
-    /// Connections that came to no end of their handshake of TLS, by what happened.
+    /// Failed TLS handshakes, by cause.
     package var handshakesFailed: [HTTPCounters.Event: Int] = [:]
-    /// What was called on them.
+    /// The gRPC call counters.
     package var grpc = GRPCCounters()
-    /// What the v3 services did, over gRPC and the gateway.
+    /// The v3 service counters, for both gRPC and the JSON gateway.
     package var v3 = EtcdV3Counters()
-    /// Requests that were no HTTP/1.1 (400, 417), or whose head was too large (431).
+    /// Requests that were not valid HTTP/1.1 (400, 417). `headersOverLimit` counts those whose head was too large
+    /// (431).
     package var malformedRequests = 0
     package var headersOverLimit = 0
-    /// Requests answered 413.
+    /// Requests rejected with 413.
     package var bodiesOverLimit = 0
-    /// Requests answered 503 because bodies and answers in flight had used up their memory.
+    /// Requests rejected with 503 because in-flight bodies and responses had exhausted the memory budget.
     package var memoryOverLimit = 0
-    /// Connections cut by a deadline: before the protocol was known, within a request, between requests, by not
-    /// reading the answer.
+    /// Connections closed by a timeout, by phase: detecting the protocol, receiving a request, idle between requests,
+    /// and sending a response.
     package var deadlinesUndecided = 0
     package var deadlinesReceiving = 0
     package var deadlinesIdle = 0
     package var deadlinesSending = 0
-    /// Watches of the v2 API open now; those refused at the bound; those ended because their client did not keep up.
+    /// v2 watches: currently open, rejected at the limit, and closed because the client was too slow.
     package var watches = 0
     package var watchesRefused = 0
     package var watchesCut = 0
@@ -55,20 +56,20 @@ package struct EtcdCounters: Sendable, Equatable {
     package var historyBytes = 0
     /// v2 reads rejected because the response would be too large.
     package var responsesOverLimit = 0
-    /// Writes of the v2 API refused because each node would decide their comparisons alone.
+    /// v2 conditional writes rejected because each gossip node would evaluate the condition independently.
     package var locksRefused = 0
-    /// The v2 tree's memory, and what it had to forget at its bound.
+    /// The sizes of `DirectoryMemory` and `CreationMemory`, and the number of items they dropped at their limit.
     package var rememberedDirectories = 0
     package var rememberedCreations = 0
     package var treeForgotten = 0
-    /// What v2 shows of a cluster beside the keys for names; nil where there is nothing beside.
+    /// The counters of `WideKeyspace`, or nil if there is none.
     package var wide: WideKeyspace.Counts?
 
     package init() {}
 }
 
 extension EtcdCounters {
-    /// Adds what was done for the keys of another tenant.
+    /// Adds another tenant's counters.
     mutating func add(_ other: EtcdCounters) {
         watches += other.watches
         watchesRefused += other.watchesRefused
@@ -91,13 +92,13 @@ extension EtcdCounters.Outcomes {
     }
 }
 
-/// The counters while they are counted; shared by the handler and every listener that mounts it.
+/// The live counters, shared by the handler and every listener that serves it.
 final class EtcdMetrics: Sendable {
     private static let methods = ["GET", "HEAD", "PUT", "POST", "DELETE", "OPTIONS", "OTHER"]
 
     private let counters = Mutex(EtcdCounters())
-    /// How requests ended, in the order of `methods`: counted for every request, where a dictionary would cost more
-    /// than all other counters.
+    /// Request outcomes, indexed like `methods`. This is updated on every request, and a dictionary would cost more
+    /// than all other counters together.
     private let outcomes = Mutex(Array(repeating: EtcdCounters.Outcomes(), count: EtcdMetrics.methods.count))
 
     func count(_ change: (inout EtcdCounters) -> Void) { counters.withLock { change(&$0) } }
@@ -117,7 +118,7 @@ final class EtcdMetrics: Sendable {
 }
 
 extension EtcdCounters {
-    /// Takes what the etcd port's listener has counted.
+    /// Copies in the counters of the etcd port's listener.
     mutating func take(_ listener: HTTPCounters.Snapshot) {
         func total(_ events: HTTPCounters.Event...) -> Int { events.reduce(0) { $0 + listener.events[$1, default: 0] } }
         connectionsOpen = listener.openConnections

@@ -2,16 +2,16 @@ import HTTPServer
 import RegistryStore
 import Synchronization
 
-/// The body of an answer that comes line by line: of `wait` in v2, of a watch over the v3 gateway. Letting go of it
-/// ends the watch.
+/// A response body that is streamed line by line: a v2 `wait`, or a watch through the v3 gateway. Releasing it cancels
+/// the watch.
 package final class EtcdEvents: Sendable {
-    /// How the body ends behind its last line.
+    /// How the body ends after its last line.
     package enum End: Sendable, Hashable {
-        /// All was said.
+        /// The body ends normally.
         case whole
-        /// In the middle, so that the client asks again: the connection is to be closed without the end of the body.
+        /// The connection must be closed without terminating the body, so that the client retries.
         case brokenOff
-        /// With this line, which says why there is no more.
+        /// The body ends with this error line.
         case saying([UInt8])
     }
 
@@ -20,9 +20,9 @@ package final class EtcdEvents: Sendable {
     private let lastWord: @Sendable () -> End
 
     /// - Parameters:
-    ///   - next: the next line; nil after the last one. Called by one task.
-    ///   - cancel: ends what makes the lines, from any thread, perhaps more than once; `next` gives nil then.
-    ///   - end: how the body ends; asked when `next` has given nil.
+    ///   - next: Returns the next line, or nil after the last one. Called from a single task.
+    ///   - cancel: Stops the producer, after which `next` returns nil. May be called from any thread, more than once.
+    ///   - end: Returns how the body ends. Called after `next` has returned nil.
     init(
         next: @escaping @Sendable () async -> [UInt8]?, cancel: @escaping @Sendable () -> Void,
         end: @escaping @Sendable () -> End
@@ -32,11 +32,12 @@ package final class EtcdEvents: Sendable {
         lastWord = end
     }
 
-    /// The events of a v2 watch: one, or with `stream` events without end.
+    /// Creates the body of a v2 watch: a single event, or an endless sequence with `stream`.
     ///
-    /// A wait that ends without its event is no answer. A stream ends whole when its client was too slow, as etcd's.
+    /// A wait that ends without an event aborts the response. A stream whose client was too slow ends normally, as in
+    /// etcd.
     ///
-    /// - Parameter slot: held for as long as the response exists.
+    /// - Parameter slot: Held for as long as the response exists.
     convenience init(keyspace: Keyspace, queue: WatchQueue, slot: TenantShare.Slot) {
         let isDone = Atomic<Bool>(false)
         self.init(
@@ -51,16 +52,16 @@ package final class EtcdEvents: Sendable {
 
     deinit { cancel() }
 
-    /// The next line of JSON; nil after the last one, or when the watch was ended. For one task.
+    /// Returns the next JSON line, or nil after the last one or after cancellation. Call from a single task.
     package func next() async -> [UInt8]? { await nextLine() }
 
-    /// Ends the watch, from any thread: its place is free, and `next` gives nil.
+    /// Cancels the watch and frees its slot, after which `next` returns nil. May be called from any thread.
     package func cancel() { cancelLines() }
 
-    /// How the body ends, once `next` has given nil. Where the client has gone nobody hears of it.
+    /// How the body ends. Valid after `next` has returned nil, and irrelevant if the client has disconnected.
     package var end: End { lastWord() }
 
-    /// Sends all events as the body of an answer, and its end. Cancelled with its task.
+    /// Sends all events as a response body and then ends it. Cancelling the task cancels the watch.
     func send(by send: HTTPAnswer.Send) async throws {
         defer { cancel() }
         try await withTaskCancellationHandler {

@@ -1,7 +1,7 @@
 package import HTTPServer
 import RegistryStore
 
-/// The door as the whole of a listener.
+/// Lets the handler serve a whole listener.
 extension EtcdHTTPHandler: HTTPResponder {
     package func plan(_ head: HTTPCall) -> HTTPPlan {
         guard head.headers[NamespaceHeader.name] == nil else {
@@ -29,12 +29,13 @@ extension EtcdHTTPHandler: HTTPResponder {
 
     private func answer(to call: HTTPCall, of namespace: Namespace) -> Answering<HTTPAnswer> {
         guard !namespace.isOfSameTenant(as: .default) else { return begin(call).map(\.answer) }
-        // Nobody sees the default tenant's keys for want of his own.
+        // Never fall back to the default tenant's keys when a tenant's handler is unavailable.
         guard let tenants = doors?.tenants else { return .now(GuardedPages.unauthorized.reply.answer) }
         return .whileThere { await tenants.answer(to: call, of: namespace) }
     }
 
-    /// In the words of Go's server, and of etcd where it would be asked.
+    /// Returns the response that Go's HTTP server would send for a bad request, or an etcd error where the request
+    /// would have reached etcd.
     package func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? {
         let answer: EtcdAnswer
         switch fault {
@@ -51,7 +52,7 @@ extension EtcdHTTPHandler: HTTPResponder {
             var refusal = Self.refusal(.overloaded, "too much request and response data in flight")
             refusal.fields.append((.retryAfter, "1"))
             answer = refusal
-        // The rest is for listeners with routes and tenants, or ends without a word.
+        // The other errors occur only on listeners with routes and tenants, or close the connection without a response.
         default: return nil
         }
         return answer.reply.answer

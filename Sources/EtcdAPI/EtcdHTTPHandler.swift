@@ -2,52 +2,51 @@ package import GRPC
 package import HTTPServer
 package import RegistryStore
 
-/// The etcd door over HTTP/1.1: the whole v2 API, v3's JSON gateway, `/version` and `/health`, whatever listener a
-/// request came in by.
+/// Handles etcd's HTTP requests on any listener: the whole v2 API, the v3 JSON gateway, `/version` and `/health`.
 ///
-/// What etcd's mux does is done here: CORS fields on every answer, `OPTIONS`, redirects to clean paths, 404 and 405 in
-/// plain text.
+/// It reproduces the behaviour of etcd's mux: CORS headers on every response, `OPTIONS`, redirects to clean paths, and
+/// plain-text 404 and 405 responses.
 ///
-/// Answers are whole but those to `wait` and to a watch over the gateway, whose body is a sequence of events.
+/// Responses are buffered, except for `wait` and gateway watches, which stream events.
 package struct EtcdHTTPHandler: Sendable {
-    /// The version told to clients: the one whose answers the tests have recorded.
+    /// The etcd version reported to clients. The test vectors were recorded from this version.
     package static let version = "3.4.23"
-    /// The largest body of a request, in bytes; more is answered 413.
+    /// The maximum request body size in bytes. Larger bodies are rejected with 413.
     package static let bodyBytesMax = 1_572_864
 
     let keyspace: Keyspace
-    /// Shared by the doors of all tenants.
+    /// Shared by the handlers of all tenants.
     let metrics: EtcdMetrics
     private let node: NodeFacts
-    /// The methods of v3, for the port's gRPC; the gateway calls them, too.
+    /// The v3 methods, used by both the gRPC server and the JSON gateway.
     package let routes: GRPCRoutes
-    /// Nil when a cluster answers in its place.
+    /// The v3 services, or nil if v3 calls are proxied to an external cluster.
     let v3: EtcdV3?
     private let gateway: V3Gateway
     private let isServing: @Sendable () -> Bool
     /// Requests for keys get 503 until this is complete.
     let initialLoad: InitialLoad
-    /// The server's metrics as Prometheus text; nil when nobody writes it.
+    /// Returns the server's metrics in Prometheus text format, or nil if they are not available.
     private let metricsPage: @Sendable () -> [UInt8]?
-    /// What v2 shows beside the keys of `keyspace`; nil when that has all.
+    /// Serves the v2 keys outside `keyspace`. Nil if `keyspace` has all keys.
     package let wide: WideKeyspace?
-    /// Who may ask for what on the etcd port; nil: everybody for everything.
+    /// Authorizes HTTP requests on the etcd port. Nil if authentication is disabled.
     let pages: GuardedPages?
-    /// Whose keys it shows besides; nil without a gate.
+    /// Provides the handlers of other tenants. Nil if authentication is disabled.
     let doors: TenantDoors?
 
     /// - Parameters:
-    ///   - keyspace: the keys to serve.
-    ///   - v3: the services of the gateway; nil for ones of its own.
-    ///   - proxy: the methods of the gateway when a cluster answers them, in the place of `v3`.
-    ///   - othersKeys: where that cluster keeps the keys of other tenants.
-    ///   - wide: all keys, where `keyspace` has a part of them.
-    ///   - advertised: URLs that clients are told to call; without any they follow from where they have called.
-    ///   - etcdAddresses: where the etcd port listens, for clients that come in by another listener; may be empty.
-    ///   - initialLoad: whether the node has loaded the keys.
-    ///   - isServing: what `/health` says.
-    ///   - metricsPage: the server's metrics as Prometheus text; nil when nobody writes it.
-    ///   - gate: who calls on the etcd port act for; nil: everybody may do everything.
+    ///   - keyspace: The keys to serve.
+    ///   - v3: The v3 services. If nil, the handler creates its own.
+    ///   - proxy: Methods that forward v3 calls to an external cluster, used instead of `v3`.
+    ///   - othersKeys: The range in which that cluster stores other tenants' keys.
+    ///   - wide: A view of all keys, if `keyspace` has only some of them.
+    ///   - advertised: The client URLs to advertise. If empty, they are derived from the connection.
+    ///   - etcdAddresses: The etcd port's addresses, for clients on other listeners. May be empty.
+    ///   - initialLoad: Whether the node has loaded the keys.
+    ///   - isServing: The result that `/health` reports.
+    ///   - metricsPage: Returns the server's metrics in Prometheus text format, or nil.
+    ///   - gate: Authenticates callers on the etcd port. If nil, every caller has full access.
     package init(
         keyspace: Keyspace, v3: EtcdV3? = nil, proxy: GRPCRoutes? = nil, othersKeys: KeyRange? = nil,
         wide: WideKeyspace? = nil, advertised: [String] = [],
@@ -103,11 +102,11 @@ package struct EtcdHTTPHandler: Sendable {
         metricsPage = other.metricsPage
     }
 
-    /// The same door over the keys of another tenant. Where a cluster answers v3 in the place of this node, it knows no
-    /// tenants, and their v3 is refused.
+    /// Creates a handler with the same configuration for another tenant's keys. If v3 is proxied, the tenant's v3 calls
+    /// are rejected, because the external cluster has no tenants.
     func door(of tenant: Namespace) -> EtcdHTTPHandler { EtcdHTTPHandler(of: tenant, beside: self) }
 
-    /// What the door has done so far.
+    /// A snapshot of the handler's counters.
     package var counters: EtcdCounters {
         var counters = metrics.snapshot
         counters.add(ownCounters)
@@ -116,7 +115,7 @@ package struct EtcdHTTPHandler: Sendable {
         return counters
     }
 
-    /// What has to do with the keys of this door's tenant.
+    /// The counters that are specific to this handler's tenant.
     var ownCounters: EtcdCounters {
         var counters = EtcdCounters()
         let memory = keyspace.remembering { $0.counts }
@@ -132,7 +131,7 @@ package struct EtcdHTTPHandler: Sendable {
         return counters
     }
 
-    /// Answers one request.
+    /// Handles one request.
     package func reply(to call: HTTPCall) async -> EtcdReply {
         switch begin(call) {
         case .now(let reply): reply
@@ -140,7 +139,7 @@ package struct EtcdHTTPHandler: Sendable {
         }
     }
 
-    /// Answers one request, at once if nothing has to be waited for.
+    /// Handles one request, synchronously if it does not have to wait.
     func begin(_ call: HTTPCall) -> Answering<EtcdReply> {
         let method = call.method.text
         return answer(to: call).map { counted($0, method) }
@@ -178,7 +177,7 @@ package struct EtcdHTTPHandler: Sendable {
             let metadata = call.headers[.authorization].map { [("authorization", $0)] } ?? []
             return gateway.answer(path, method: method, body: call.body, metadata: metadata, arrival: arrival)
         }
-        // Long, and all clients of the port's loops would wait.
+        // Rendering the metrics is slow and would block the event loop.
         if path == "/metrics" { return .later { metricsAnswer(method) } }
         return .now(ownAnswer(path, method: method, arrival: arrival))
     }
@@ -196,14 +195,14 @@ package struct EtcdHTTPHandler: Sendable {
         }
     }
 
-    /// The page of the HTTP port: who watches an etcd asks for it here.
+    /// Serves the same metrics as the HTTP port, because etcd monitoring scrapes them from the etcd port.
     private func metricsAnswer(_ method: String) -> EtcdAnswer {
         guard method == "GET" || method == "HEAD" else { return .methodNotAllowed("GET,HEAD") }
         guard let text = metricsPage() else { return .notFound }
         return EtcdAnswer(status: 200, contentType: .metrics, body: text)
     }
 
-    /// What a node says of itself.
+    /// Serves the endpoints that describe the node.
     private func ownAnswer(_ path: String, method: String, arrival: EtcdAddress?) -> EtcdAnswer {
         switch path {
         case "/version":
@@ -225,12 +224,12 @@ package struct EtcdHTTPHandler: Sendable {
 
 typealias EtcdAnswering = Answering<EtcdAnswer>
 
-/// An answer with all its fields.
+/// A complete response, including all headers.
 package struct EtcdReply: Sendable {
     package enum Body: Sendable {
         case bytes([UInt8])
-        /// Lines of JSON, each to be sent as it comes; the head goes out before the first. To be cancelled when the
-        /// client goes away.
+        /// JSON lines, each sent as soon as it is available. The head is sent before the first line. Cancel it when the
+        /// client disconnects.
         case events(EtcdEvents)
     }
 
@@ -238,7 +237,7 @@ package struct EtcdReply: Sendable {
     package let headers: HTTPFields
     package let body: Body
 
-    /// As a listener sends it.
+    /// The response in the form that a listener sends.
     package var answer: HTTPAnswer {
         switch body {
         case .bytes(let bytes): HTTPAnswer(status: status, headers: headers, body: .bytes(bytes))
@@ -248,7 +247,7 @@ package struct EtcdReply: Sendable {
     }
 }
 
-/// An answer before it has the fields that the routes have in common (`reply`).
+/// A response without the headers common to all routes, which `reply` adds.
 struct EtcdAnswer: Sendable {
     enum ContentType: String, Sendable {
         case json = "application/json"
@@ -260,12 +259,13 @@ struct EtcdAnswer: Sendable {
 
     var status: Int
     var contentType: ContentType?
-    /// Fields of this answer beside the type and the length.
+    /// Headers other than `Content-Type` and `Content-Length`.
     var fields: [(FieldName, String)] = []
     var body: [UInt8] = []
-    /// In the place of the body, when it comes piece by piece.
+    /// The streamed body, used instead of `body` if set.
     var events: EtcdEvents?
-    /// False for what Go's server answers before etcd sees the request: no CORS fields.
+    /// Whether to add etcd's CORS headers. False for responses that Go's HTTP server sends before etcd sees the
+    /// request.
     var isEtcds = true
 
     var reply: EtcdReply {
@@ -285,26 +285,26 @@ struct EtcdAnswer: Sendable {
 
     static let badRequest = refusal(400, "400 Bad Request")
 
-    /// An answer of Go's server to what is no request for etcd.
+    /// Returns the response of Go's HTTP server to a malformed request.
     static func refusal(_ status: Int, _ text: String) -> EtcdAnswer {
         EtcdAnswer(status: status, contentType: .text, body: Array(text.utf8), isEtcds: false)
     }
 
-    /// - Parameter allowed: the methods of the `Allow` field.
+    /// - Parameter allowed: The value of the `Allow` header.
     static func methodNotAllowed(_ allowed: String) -> EtcdAnswer {
         var answer = plain(405, "Method Not Allowed")
         answer.fields.append((.allow, allowed))
         return answer
     }
 
-    /// An answer of Go's `http.Error`.
+    /// Returns a response in the format of Go's `http.Error`.
     static func plain(_ status: Int, _ text: String) -> EtcdAnswer {
         EtcdAnswer(
             status: status, contentType: .text, fields: [(.xContentTypeOptions, "nosniff")],
             body: Array("\(text)\n".utf8))
     }
 
-    /// An answer of Go's mux to a path that is not clean: only `GET` is told in a body.
+    /// Returns the redirect that Go's mux sends for a path that is not clean. Only `GET` gets a body.
     static func redirect(to path: String, query: ArraySlice<UInt8>, method: String) -> EtcdAnswer {
         var location = path
         if !query.isEmpty { location += "?" + String(decoding: query, as: UTF8.self) }

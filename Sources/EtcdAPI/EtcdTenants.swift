@@ -3,23 +3,22 @@ package import HTTPServer
 package import RegistryStore
 import Synchronization
 
-/// The etcd door of each tenant: the same services, each over its own tenant's keys alone.
+/// Manages one etcd handler per tenant, each restricted to that tenant's keys.
 ///
-/// The default tenant's is always there. Another's is made when somebody asks for it, or when the tenant has a
-/// directory that is to end, and stays until the bound is reached: then the one that was asked for longest ago goes, of
-/// those that no request uses and that have no directory to end. Where all are needed, further tenants are refused
-/// (503).
+/// The default tenant's handler always exists. Others are created on the first request, or when the tenant has a
+/// directory with a TTL. At the limit, the least recently used handler with no active request and no expiring directory
+/// is evicted. If none can be evicted, further tenants get 503.
 package final class EtcdTenants: Sendable {
     package struct Counts: Sendable, Equatable {
-        /// Tenants beside the default one that have a door now.
+        /// The number of non-default tenants that currently have a handler.
         package var open = 0
-        /// Doors that made room for others.
+        /// The number of evicted handlers.
         package var dropped = 0
-        /// Requests of tenants for whom there was no room.
+        /// The number of requests rejected because no handler could be evicted.
         package var refused = 0
     }
 
-    /// Keeps a door open as long as somebody has it.
+    /// A reference to a tenant's handler that prevents its eviction.
     final class Use: Sendable {
         let handler: EtcdHTTPHandler
         init(_ handler: EtcdHTTPHandler) { self.handler = handler }
@@ -34,22 +33,22 @@ package final class EtcdTenants: Sendable {
     private struct State {
         var places: [Namespace: Place] = [:]
         var counts = Counts()
-        /// What doors had counted that are gone.
+        /// The accumulated counters of evicted handlers.
         var past = EtcdCounters()
-        /// When tenants with directories are looked for next, in monotonic milliseconds.
+        /// The time of the next scan for tenants with expiring directories, in monotonic milliseconds.
         var nextLook = Int64.min
     }
 
-    /// The default tenant's.
+    /// The default tenant's handler.
     package let own: EtcdHTTPHandler
     private let bound: Int
-    /// Held while a door is made, so that no two of one tenant are.
+    /// The lock is held while a handler is created, so that a tenant never gets two.
     private let state = Mutex(State())
 
-    /// Other nodes may put directories and go before these end.
+    /// The interval between scans. Another node may create a directory with a TTL and stop before it expires.
     private static let lookMilliseconds: Int64 = 10_000
 
-    /// - Parameter bound: doors of other tenants that are open at once.
+    /// - Parameter bound: The maximum number of handlers for non-default tenants.
     package init(_ own: EtcdHTTPHandler, bound: Int = 256) {
         self.own = own
         self.bound = bound
@@ -67,7 +66,7 @@ package final class EtcdTenants: Sendable {
         }
     }
 
-    /// Adds what the doors of other tenants have done to the counters of the default one's, or of its port.
+    /// Adds the counters of all non-default tenants to `counters`.
     package func add(to counters: inout EtcdCounters) {
         let (handlers, past) = state.withLock { ($0.places.values.map(\.handler), $0.past) }
         counters.add(past)
@@ -76,7 +75,7 @@ package final class EtcdTenants: Sendable {
 
     // MARK: Requests
 
-    /// Answers a request for a tenant.
+    /// Handles a request with the tenant's handler.
     package func answer(to call: HTTPCall, of namespace: Namespace) async -> HTTPAnswer {
         guard !namespace.isOfSameTenant(as: .default) else { return await own.reply(to: call).answer }
         let use: Use
@@ -96,7 +95,7 @@ package final class EtcdTenants: Sendable {
             })
     }
 
-    /// The door of a tenant for a call of v3.
+    /// Returns a tenant's handler for a v3 call.
     func use(of namespace: Namespace) throws(GRPCStatus) -> Use {
         do throws(V2Error) {
             return try enter(namespace.with(.registrations))
@@ -123,7 +122,7 @@ package final class EtcdTenants: Sendable {
         }
     }
 
-    /// The door of a tenant, made if need be; nil when there is no room.
+    /// Returns a tenant's handler, creating it if necessary, or nil if there is no room.
     private func open(_ tenant: Namespace, _ state: inout State, now: Int64) -> EtcdHTTPHandler? {
         if let place = state.places[tenant] {
             state.places[tenant]?.lastUse = now
@@ -141,7 +140,7 @@ package final class EtcdTenants: Sendable {
         registry.removeObservers(of: tenant)
         state.places[tenant] = nil
         var done = place.handler.ownCounters
-        // What it remembered is gone with it.
+        // These are gauges, and their state is discarded with the handler.
         (done.rememberedDirectories, done.rememberedCreations) = (0, 0)
         state.past.add(done)
         state.counts.dropped += 1
@@ -150,7 +149,7 @@ package final class EtcdTenants: Sendable {
 
     // MARK: Directories
 
-    /// All key spaces that are open, after those were opened whose directories are to end.
+    /// Returns all open key spaces. Periodically, it first opens those that have expiring directories.
     private func keyspaces(now: Int64) -> [Keyspace] {
         state.withLock { state in
             if now >= state.nextLook {
@@ -167,7 +166,7 @@ package final class EtcdTenants: Sendable {
             guard tenant != .default, state.places[tenant] == nil,
                 DirectoryMarker.all(in: registry, of: namespace).contains(where: { DirectoryMarker($0).end != nil })
             else { continue }
-            // Without room they end when there is some.
+            // If there is no room, the directories expire after a later scan.
             _ = open(tenant, &state, now: now)
         }
     }

@@ -1,19 +1,19 @@
 import RegistryStore
 import Synchronization
 
-/// The last events of the v2 tree and who waits for the next ones.
+/// Holds the recent v2 events and the watches that wait for new ones.
 ///
-/// An observer of the store: every batch becomes events in the order of revisions, under the names of v2 where a
-/// `WriteNote` tells them; what other doors put is a `set`. As in etcd the last 1,000 events can be waited for in
-/// retrospect, and a watch has room for 100 events that its client has not taken. A watch is a place in a table, no
-/// task and no thread; an event looks up its own path and those above it.
+/// It observes the store and converts each batch to events in revision order. A `WriteNote` supplies the v2 action
+/// name; puts through other APIs appear as `set`. As in etcd, a watch can start from any of the last 1,000 events and
+/// buffers up to 100 undelivered events. A watch is a table entry, not a task or thread. Each event looks up the
+/// watches on its own path and its ancestors.
 final class EventHistory: RegistryObserver {
     struct Bounds: Sendable {
         /// Events retained; the oldest are dropped first. `HistoryBudget` limits their memory.
         var events = 1000
-        /// Watches at once; one more is refused.
+        /// The maximum number of concurrent watches.
         var watches = 16_384
-        /// Events a watch holds for its client; one more and the watch ends.
+        /// The maximum number of undelivered events per watch. Exceeding it ends the watch.
         var eventsPerWatch = 100
     }
 
@@ -25,27 +25,27 @@ final class EventHistory: RegistryObserver {
         var expirations = 0
     }
 
-    /// What an event's nodes need beside the change.
+    /// The lookups needed to build an event's nodes from a change.
     struct Views: Sendable {
         let namespace: Namespace
-        /// Of an entry by the deadline of its lease; must not call the store.
+        /// Returns an entry's expiry from its lease deadline. Must not call the store.
         let life: @Sendable (Entry) -> KeyspaceLife?
-        /// What a write gives the entry, where the store does not know it yet.
+        /// Returns the expiry that a write grants, for when the store does not have the deadline yet.
         let granted: @Sendable (WriteNote) -> KeyspaceLife?
-        /// Of a directory that ends at a time in Unix milliseconds.
+        /// Returns the expiry of a directory from a deadline in Unix milliseconds.
         let directoryLife: @Sendable (Int64) -> KeyspaceLife
-        /// The index of creation of a key, for its state at a modified index; must not call the store.
+        /// Returns the `createdIndex` of a key at a given `modifiedIndex`. Must not call the store.
         let createdIndex: @Sendable ([UInt8], Int64) -> Int64
     }
 
     private struct State {
         var hasBegun = false
         var revision: Int64 = 0
-        /// The first index of which something can be known here.
+        /// The first index that the history covers.
         var begin: Int64 = 0
-        /// Notes of v2 writes that are under way to a cluster.
+        /// The notes of v2 writes in flight to an external cluster.
         var expected = ExpectedNotes()
-        /// A ring: `start` is the oldest.
+        /// A ring buffer whose oldest event is at `start`.
         var ring: [HistoryEvent?] = []
         var start = 0
         var count = 0
@@ -97,12 +97,11 @@ final class EventHistory: RegistryObserver {
 
     // MARK: Watching
 
-    /// Begins a watch.
+    /// Starts a watch.
     ///
-    /// - Parameters:
-    ///   - since: the index of the first event wanted; nil for the next one.
-    /// - Returns: the queue, and the index of the store at the moment the watch began.
-    /// - Throws: `historyCleared` when events since then are not kept, `overloaded` when too many wait.
+    /// - Parameter since: The index of the first event to deliver, or nil for the next event.
+    /// - Returns: The queue, and the store's index when the watch started.
+    /// - Throws: `historyCleared` if the events from `since` on are not retained, or `overloaded` at the watch limit.
     func watch(
         _ path: [UInt8], recursive: Bool, stream: Bool, since: UInt64?
     ) throws(V2Error) -> (queue: WatchQueue, index: Int64) {
@@ -130,13 +129,13 @@ final class EventHistory: RegistryObserver {
         }
     }
 
-    /// Ends a watch and frees its place; nothing when it has ended before.
+    /// Ends a watch and frees its slot. Does nothing if the watch has already ended.
     func remove(_ queue: WatchQueue) {
         state.withLock { state in Self.remove(queue, from: &state) }
         queue.end()
     }
 
-    /// Ends all watches, of a store that is not followed any more.
+    /// Ends all watches, when the store is no longer observed.
     func end() {
         let ended = state.withLock { state in
             defer {
@@ -160,7 +159,8 @@ final class EventHistory: RegistryObserver {
         return state.ring[state.start]?.index ?? state.revision
     }
 
-    /// Kept events as etcd finds them: hidden ones too, and a directory's end for every path below it.
+    /// Returns the retained events that match a watch. As in etcd, these include hidden keys, and a directory's removal
+    /// matches every path below it.
     private func events(
         _ state: State, since first: Int64, _ path: [UInt8], recursive: Bool, limit: Int
     ) -> [HistoryEvent] {
@@ -182,16 +182,17 @@ final class EventHistory: RegistryObserver {
         key.count > path.count && key[path.count] == UInt8(ascii: "/") && key.starts(with: path)
     }
 
-    // MARK: Following the store
+    // MARK: Observing the store
 
-    /// Tells what a v2 write is, before it goes to a cluster: its events come back by another way than the writer's
-    /// call. To be taken back with `forget`. A foreign write of the same key in between may be told in its name.
+    /// Registers the note of a v2 write before it is sent to an external cluster, because its events arrive through the
+    /// watch and not within the writer's call. Unregister it with `forget`. Another client's concurrent write to the
+    /// same key may be reported with this note's action.
     func expect(_ note: WriteNote) -> UInt64 { state.withLock { $0.expected.add(note) } }
 
     func forget(_ token: UInt64) { state.withLock { $0.expected.remove(token) } }
 
-    /// Takes over what happened before, as the store has kept it: of v2's writes as well it knows only that they were
-    /// puts, deletes or expiries. To be called once, when the store is observed.
+    /// Fills the history from the store's retained changes, which record only put, delete or expiry and not the v2
+    /// action. Call once, after registering as an observer.
     func recall(from registry: Registry) {
         var revision = registry.counts().compactedRevision
         let begin = revision == 0 ? 0 : revision &+ 1
@@ -202,7 +203,7 @@ final class EventHistory: RegistryObserver {
         }
         past.counts = Counts()
         state.withLock { state in
-            // What has come meanwhile was read as well, and told already.
+            // Events that arrived in the meantime are also in `past` and were already delivered, so discard `past`.
             guard state.count == 0, state.watches.isEmpty, state.begin == 0 else {
                 return state.begin = state.revision &+ 1
             }
@@ -223,7 +224,7 @@ final class EventHistory: RegistryObserver {
             defer { charge(state.bytes) }
             state.revision = batch.revision
             if batch.restarts { return restart(at: batch.revision, &state) }
-            // The first batch is what the store holds already: no events.
+            // The first batch is the store's existing content and produces no events.
             guard state.hasBegun else {
                 state.hasBegun = true
                 return []
@@ -235,7 +236,8 @@ final class EventHistory: RegistryObserver {
         for queue in ended { queue.end() }
     }
 
-    /// What came before is not known, nor what happened in between: who waits must look again.
+    /// Resets the history after a gap in the store's changes. Returns the watches to end, so that their clients read
+    /// again.
     private func restart(at revision: Int64, _ state: inout State) -> [WatchQueue] {
         let ended = state.watches.values.flatMap { $0 }
         state = State(
@@ -247,7 +249,7 @@ final class EventHistory: RegistryObserver {
 
     private func take(_ batch: ChangeBatch, _ own: WriteNote?, _ state: inout State) {
         let index = batch.revision
-        // Most batches are one write by another door.
+        // Fast path: most batches are a single write through another API.
         if own == nil, batch.changes.count == 1, state.expected.isEmpty, batch.concerns(views.namespace) {
             let change = batch.changes[0]
             guard !change.isReshown, Self.isPath(change.key) else { return }
@@ -264,7 +266,8 @@ final class EventHistory: RegistryObserver {
             if event.tookDirectory { notifyBelow(event, batch, note.remembered, &state) }
             return
         }
-        // Of a batch that is longer than the history nobody hears the beginning, unless somebody waits.
+        // If a batch is longer than the history and there are no watches, its first events could never be read, so skip
+        // them.
         let unheard = state.watches.isEmpty ? max(0, batch.changes.count - bounds.events) : 0
         if unheard > 0 { skip(batch.changes.prefix(unheard), at: index, &state) }
         for change in batch.changes.dropFirst(unheard) where isShown(change) {
@@ -283,7 +286,7 @@ final class EventHistory: RegistryObserver {
         change.namespace == views.namespace && !change.isReshown && Self.isPath(change.key)
     }
 
-    /// Forgets all events: those of some changes that follow are not made.
+    /// Skips `changes` without creating events, and clears the history because it now has a gap.
     private func skip(_ changes: ArraySlice<Change>, at index: Int64, _ state: inout State) {
         state.counts.expirations += changes.indices.count {
             changes[$0].kind == .expiry && changes[$0].current == nil && isShown(changes[$0])
@@ -309,7 +312,7 @@ final class EventHistory: RegistryObserver {
     private func event(of change: Change, _ note: WriteNote, _ index: Int64) -> HistoryEvent {
         let previous = change.previous.map { entry -> HistoryEvent.Side in
             if let node = note.previous, note.existing === entry { return .node(node) }
-            // A lease that was set anew over the entry shows its new end.
+            // If the entry's lease was replaced, this reports the new expiry.
             return side(of: entry)
         }
         guard let current = change.current else { return event(of: change, note.action, over: previous, index) }
@@ -320,7 +323,7 @@ final class EventHistory: RegistryObserver {
             previous: note.action == .create ? nil : previous, isRefresh: note.isRefresh)
     }
 
-    /// Of a change that no client of v2 made.
+    /// Returns the event for a change that was not made through the v2 API.
     private func event(of change: Change, _ index: Int64) -> HistoryEvent {
         let previous = change.previous.map(side)
         guard let current = change.current else {
@@ -360,7 +363,7 @@ final class EventHistory: RegistryObserver {
         }
     }
 
-    /// Whether a key is a clean path, which alone has a node in the tree: no name in it is empty, `.` or `..`.
+    /// Whether a key is a clean path, with no empty, `.` or `..` component. Only such keys appear in the v2 tree.
     static func isPath(_ key: [UInt8]) -> Bool {
         guard key.first == UInt8(ascii: "/") else { return false }
         var (octets, dots) = (0, 0)
@@ -397,9 +400,9 @@ final class EventHistory: RegistryObserver {
         state.hasDropped = true
     }
 
-    // MARK: Waking
+    // MARK: Notifying watches
 
-    /// Wakes who waits at the event's path, or above it for all below.
+    /// Notifies the watches on the event's path and the recursive watches on its ancestors.
     private func notify(_ event: HistoryEvent, _ state: inout State) {
         guard !state.watches.isEmpty else { return }
         for end in event.key.indices where event.key[end] == UInt8(ascii: "/") {
@@ -409,18 +412,18 @@ final class EventHistory: RegistryObserver {
         wake(event.key, for: event, &state) { _ in true }
     }
 
-    /// Whether what lies between a watch's path and the key has a name that starts with `_`.
+    /// Whether any component between the watched path and the key starts with `_`.
     private static func isHidden(_ rest: ArraySlice<UInt8>) -> Bool {
         zip(rest, rest.dropFirst()).contains { $0 == (UInt8(ascii: "/"), UInt8(ascii: "_")) }
     }
 
-    /// Wakes who waits at a path that ended with its directory.
+    /// Notifies the watches on paths that were removed along with a directory.
     private func notifyBelow(
         _ event: HistoryEvent, _ batch: ChangeBatch, _ remembered: RememberedDirectory?, _ state: inout State
     ) {
         let paths = state.watches.keys.filter { Self.isBelow($0, event.key) }
         guard !paths.isEmpty else { return }
-        // What the recursive delete took comes first in the batch, in key order.
+        // The keys removed by the recursive delete come first in the batch, in key order.
         func firstTaken(from lower: [UInt8]) -> Change? {
             var (low, high) = (0, batch.changes.count)
             while low < high {
@@ -459,7 +462,7 @@ final class EventHistory: RegistryObserver {
             if !isTaken || !queue.stream { left.insert(ObjectIdentifier(queue)) }
         }
         guard !left.isEmpty else { return }
-        // All at once: thousands may wait for one key, and the store waits for this.
+        // Remove them in one pass: thousands of watches may be on one key, and the store's lock is held.
         let staying = queues.filter { !left.contains(ObjectIdentifier($0)) }
         state.watches[path] = staying.isEmpty ? nil : staying
         state.counts.watches -= left.count

@@ -1,9 +1,10 @@
 import RegistryStore
 
-/// Notes of v2 writes that are under way to a cluster, whose events come back with those of everybody else.
+/// The notes of v2 writes in flight to an external cluster, used to recognize their events in the cluster's watch
+/// stream.
 struct ExpectedNotes: Sendable {
     private var notes: [UInt64: WriteNote] = [:]
-    /// The last one of each key.
+    /// The token of the latest note for each key.
     private var byKey: [[UInt8]: UInt64] = [:]
     private var last: UInt64 = 0
 
@@ -21,7 +22,7 @@ struct ExpectedNotes: Sendable {
         byKey[note.key] = nil
     }
 
-    /// The note of the write that made a change.
+    /// Returns the note of the write that caused `change`.
     func note(of change: Change) -> WriteNote? {
         guard !notes.isEmpty, let note = byKey[change.key].flatMap({ notes[$0] }), note.directory == nil,
             note.action.removes == (change.current == nil)
@@ -29,7 +30,7 @@ struct ExpectedNotes: Sendable {
         return note
     }
 
-    /// The note of the write of a directory that an operation tells of.
+    /// Returns the note of the directory write that `operation` describes.
     func note(of operation: DirectoryOperation) -> WriteNote? {
         notes.values.first { DirectoryOperation($0) == operation }
     }

@@ -1,9 +1,9 @@
 import RegistryStore
 import Synchronization
 
-/// One event as `wait` and `stream` show it. Rendered when first delivered, then shared by all who get it.
+/// A v2 watch event. Its JSON is rendered on first delivery and shared by all watches.
 final class HistoryEvent: Sendable {
-    /// A node of the event: a directory (or what is left of one), or an entry that is rendered when it is shown.
+    /// The current or previous node of an event: either a ready-made node, or an entry that is rendered lazily.
     enum Side: Sendable {
         case node(KeyspaceNode)
         case entry(Entry, KeyspaceLife?, createdIndex: Int64)
@@ -13,9 +13,9 @@ final class HistoryEvent: Sendable {
     let key: [UInt8]
     let index: Int64
     let isRefresh: Bool
-    /// Whether it took a directory with all below it.
+    /// Whether the event removed a directory and its contents.
     let tookDirectory: Bool
-    /// What the history keeps alive for it, about.
+    /// The approximate memory that the event retains.
     let bytes: Int
     private let node: Side
     private let previous: Side?
@@ -48,9 +48,9 @@ final class HistoryEvent: Sendable {
         }
     }
 
-    /// The event in JSON with a line end.
+    /// Returns the event as JSON with a trailing newline.
     ///
-    /// - Parameter keyspace: for values that are rendered.
+    /// - Parameter keyspace: Used to render the values of entries.
     func json(in keyspace: Keyspace) -> [UInt8] {
         rendered.withLock { rendered in
             if let rendered { return rendered }

@@ -1,29 +1,29 @@
 package import RegistryStore
 
-/// Directories that were put explicitly.
+/// Explicitly created directories.
 ///
-/// Each has a marker entry in a namespace of its own (`DirectoryMarker`), so that putting, changing and deleting one is
-/// a batch of the store like any other: it has a revision, goes together with the keys it takes, and travels and is
-/// kept as entries are. The other doors never see that namespace: a marker among the keys would be a value without a
-/// host. What the tree needs to read is in `DirectoryMemory`, which also has the directories that came with their keys
-/// and need no marker; it learns of markers from the store's changes (`DirectoryNews`), whoever wrote them.
+/// Each has a marker entry (`DirectoryMarker`) in a separate namespace. Creating, updating or deleting a directory is
+/// therefore an ordinary store batch: it has a revision, is atomic with the keys it removes, and is replicated and
+/// persisted. Other APIs never see that namespace, because a marker among the keys would look like a service without a
+/// host. Reads use `DirectoryMemory`, which also holds implicit directories. It learns about markers from the store's
+/// changes (`DirectoryNews`), whichever node wrote them.
 ///
-/// A marker has no lease: the store would end it alone. Its value says when the directory ends, and
-/// `expireDirectories` ends it with all below it under one revision. In a cluster every node does so, on the condition
-/// that the marker is still the one that said so: the first one wins, a node that was just started is as good as the
-/// one that put it, and clocks of nodes that differ move the end by their difference. A lease of the cluster would need
-/// somebody who is there to see it end, and has a floor of seconds.
+/// A marker has no lease, because the store would then expire the marker alone. Its value holds the expiry time, and
+/// `expireDirectories` removes the directory and its contents in one revision. With an external cluster every node
+/// attempts this, on the condition that the marker is unchanged. The first node wins, a newly started node can do it
+/// too, and clock skew shifts the expiry by the same amount. An etcd lease would need a running node to observe its
+/// expiry, and has a minimum length of seconds.
 extension Keyspace {
-    /// Where a cluster of which the registry is the copy keeps directories, for its configuration.
+    /// Returns where an external etcd cluster stores directory markers, for the store's configuration.
     ///
-    /// - Parameter prefix: what all followed keys begin with, a slash at its end included.
+    /// - Parameter prefix: The prefix of all mirrored keys, including the trailing slash.
     package static func places(below prefix: [UInt8]) -> [MirrorPlace] { DirectoryMarker.places(below: prefix) }
 
     private func marker(_ path: [UInt8]) -> Entry? {
         registry.entry(namespace: markers, key: DirectoryMarker.key(of: path))
     }
 
-    /// Tells the other nodes of a cluster what a batch is.
+    /// Returns the intent that records the `DirectoryOperation` for other nodes. Empty without an external cluster.
     private func told(_ note: WriteNote) -> [Intent] {
         guard writer != nil, let operation = DirectoryOperation(note) else { return [] }
         return [
@@ -33,7 +33,7 @@ extension Keyspace {
         ]
     }
 
-    /// Puts a directory, in the place of the key in `note.existing` if there is one, or sets the ttl of one.
+    /// Plans creating a directory, replacing the key in `note.existing` if there is one, or updating a directory's TTL.
     func putDirectory(_ path: [UInt8], _ write: KeyspaceWrite, _ note: WriteNote) throws(V2Error) -> KeyspaceStep {
         try checkDirectories(above: path)
         guard remembering({ $0.hasRoom(for: path[...], hasKeys: { hasKeys(below: $0) }) }) else {
@@ -81,9 +81,9 @@ extension Keyspace {
         }
     }
 
-    /// Deletes a directory under one index, with all below it.
+    /// Plans deleting a directory and its contents in one revision.
     ///
-    /// - Parameter isEmpty: nothing was seen below it, so that nothing below it is to go.
+    /// - Parameter isEmpty: The directory was seen to be empty, so no keys below it may be deleted.
     func deleteDirectory(_ path: [UInt8], _ action: KeyspaceEvent.Action, isEmpty: Bool = false) -> KeyspaceStep {
         let before = directoryNode(path)
         let remembered = remembering { $0.directory(at: path[...]) }
@@ -92,7 +92,7 @@ extension Keyspace {
         var intents: [Intent] = []
         if !isEmpty {
             let bounds = Self.bounds(below: path)
-            // First, so that the history finds what it took in key order.
+            // This must come first, so that the history finds the deleted keys in key order.
             intents.append(
                 .deleteRange(namespace: namespace, lower: bounds.lower, upper: bounds.upper, includesUnseen: !isExpiry))
             if registry.entry(namespace: namespace, key: path) != nil {
@@ -103,15 +103,15 @@ extension Keyspace {
             action: action, key: path, previous: before, directory: before.removed, remembered: remembered)
         intents += markerIntents(path, isConditional: isExpiry) + told(note)
         return KeyspaceStep(intents: intents, note: note) { [self] receipt throws(V2Error) in
-            // Of what goes in a cluster the operation tells, in its turn.
+            // With an external cluster, the `DirectoryOperation` reports the removal in revision order.
             if writer == nil { remembering { $0.forget(path[...]) } }
             return removal(of: before, action, revision: receipt.revision)
         }
     }
 
-    /// Takes away the markers at and below a directory.
+    /// Returns the intents that delete the markers at and below a directory.
     ///
-    /// - Parameter isConditional: only while its own marker is the one that is known.
+    /// - Parameter isConditional: Whether to require that the directory's own marker is unchanged.
     private func markerIntents(_ path: [UInt8], isConditional: Bool) -> [Intent] {
         let key = DirectoryMarker.key(of: path)
         let below = Self.bounds(below: key)
@@ -122,7 +122,7 @@ extension Keyspace {
                     namespace: markers, key: key,
                     preconditions: isConditional ? [.modRevision(marker.modRevision)] : []))
         } else if writer == nil {
-            // A directory that came with its keys may have none left: the index moves all the same.
+            // An implicit directory may have no keys left. Put and delete a marker so that the index still advances.
             intents = [
                 .put(namespace: markers, key: key, value: .bytes([]), lease: .permanent),
                 .delete(namespace: markers, key: key),
@@ -133,41 +133,41 @@ extension Keyspace {
         ]
     }
 
-    // MARK: Time
+    // MARK: Expiry
 
     func life(until unix: Int64) -> KeyspaceLife {
         KeyspaceLife(endsAt: unix, millisecondsLeft: unix &- clock.unixMilliseconds())
     }
 
-    /// Directories that one call of `expireDirectories` ends.
+    /// The maximum number of directories that one call to `expireDirectories` removes.
     private static let endsPerCall = 256
 
-    /// Ends directories whose time is over, each with all below it. Called several times a second, and at once again
-    /// when it gives false: then there are more. Where writes go through another writer, `expireDirectories(through:)`
-    /// does it.
+    /// Removes expired directories and their contents. Call it several times a second. With an external cluster, use
+    /// `expireDirectories(through:)` instead.
     ///
-    /// - Parameter now: monotonic milliseconds; those that were over then. Nil for this moment.
+    /// - Parameter now: The cutoff in monotonic milliseconds, or nil for the current time.
+    /// - Returns: False if more directories may have expired, in which case call it again immediately.
     @discardableResult
     package func expireDirectories(at now: Int64? = nil) -> Bool {
         guard writer == nil else { return true }
         let now = now ?? clock.monotonicMilliseconds()
         for _ in 0..<Self.endsPerCall {
             guard let path = firstEnded(now: now) else { return true }
-            // One that cannot be deleted now is tried again after a while.
+            // If the delete fails, a later call retries it.
             guard (try? turn({ () throws(V2Error) in try end(path, now: now) })) != nil else { return true }
         }
         return false
     }
 
-    /// Gives every directory its whole time once more after a standstill of the process, as `Registry.extendLeases`.
-    /// Where an external store holds the truth, it says what ends.
+    /// Resets every directory's TTL after a process pause, like `Registry.extendLeases`. Does nothing with an external
+    /// store, which is authoritative for expiry.
     package func extendDirectories(afterPause milliseconds: Int64) {
         guard writer == nil else { return }
         remembering { $0.extend(afterPause: milliseconds, now: clock.now) }
     }
 
-    /// The same in a cluster, by one task. False when one could not be ended: then the cluster is to be left in peace
-    /// for a while.
+    /// Removes expired directories from an external cluster. Call from a single task. Returns false if a removal
+    /// failed, in which case the caller should back off.
     package func expireDirectories(through writer: any RegistryWriter) async -> Bool {
         for _ in 0..<remembering({ $0.bound }) {
             let now = clock.monotonicMilliseconds()
@@ -181,20 +181,20 @@ extension Keyspace {
         return true
     }
 
-    /// Whether a directory is to end here.
+    /// Whether this key space has a directory to expire.
     var endsDirectories: Bool { remembering { $0.hasEnds } }
 
     private func firstEnded(now: Int64) -> [UInt8]? { remembering { $0.firstEnded(now: now) } }
 
     private func end(_ path: [UInt8], now: Int64) throws(V2Error) -> KeyspaceStep {
-        // Somebody may have given it more time, or deleted it.
+        // The directory may have been refreshed or deleted in the meantime.
         guard firstEnded(now: now) == path else { throw V2Error(.keyNotFound, cause: path) }
         return deleteDirectory(path, .expire)
     }
 
-    // MARK: Learning
+    // MARK: Applying marker changes
 
-    /// Brings what the store has said of directories into the memory of the tree.
+    /// Applies the queued directory changes to `memory`.
     func learn(_ news: DirectoryNews.Waiting, _ memory: inout DirectoryMemory) {
         if news.mustReload {
             memory.reset()
@@ -224,7 +224,8 @@ extension Keyspace {
         case .released(let path): memory.release(path)
         case .taken(let path):
             memory.forget(path[...])
-            // Any client of the cluster can say so of a directory that is there. What has a marker is there.
+            // Any client of the cluster can write a false operation record, so restore the directories that still have
+            // markers.
             learn(DirectoryMarker.all(in: registry, of: markers, at: path), &memory)
         }
     }

@@ -1,7 +1,7 @@
 import RegistryStore
 
 extension Keyspace {
-    /// Entries fetched at once where a listing may skip what follows.
+    /// The page size for non-recursive listings, which skip over subtrees between pages.
     private static let pageEntries = 256
 
     /// Values from this total size on make a listing too slow for an event loop.
@@ -26,10 +26,9 @@ extension Keyspace {
         return !meter.isOverLimit
     }
 
-    /// The nodes directly below a directory, by key; hidden ones and keys that are no clean paths are left out.
+    /// Returns the children of a directory, sorted by key. Hidden keys and keys that are not clean paths are omitted.
     ///
-    /// - Parameter recursive: whether directories among them show their nodes; costs the whole subtree, else only the
-    ///   children are visited.
+    /// - Parameter recursive: Whether to include descendants. If false, only the children are visited.
     func list(_ path: [UInt8], recursive: Bool) -> [KeyspaceNode] {
         list(Children(directory: path, meter: nil), recursive: recursive)
     }
@@ -54,7 +53,7 @@ extension Keyspace {
         return children.sorted()
     }
 
-    /// Adds what a whole subtree's entries, in key order, make directly below a directory.
+    /// Adds a directory's children, with their descendants, from the subtree's entries in key order.
     private func collect(_ entries: ArraySlice<Entry>, into children: inout Children, remembered: RememberedDirectory?)
     {
         var position = entries.startIndex
@@ -81,9 +80,9 @@ extension Keyspace {
         }
     }
 
-    /// Adds what one page of entries makes directly below a directory.
+    /// Adds a directory's children from one page of entries.
     ///
-    /// - Returns: where the next page begins; empty when this was the last.
+    /// - Returns: The first key of the next page, or an empty key after the last page.
     private func collectPage(
         _ entries: [Entry], into children: inout Children, remembered: RememberedDirectory?
     ) -> [UInt8] {
@@ -105,7 +104,7 @@ extension Keyspace {
         return skipped.isEmpty ? last.key + [0] : skipped.dropLast() + [UInt8(ascii: "0")]
     }
 
-    /// Adds the remembered directories that hold no keys, unless another door has put a key in the place of one.
+    /// Adds the recorded empty directories, unless another API has put a key at the same path.
     private func addEmpties(of remembered: RememberedDirectory?, into children: inout Children, recursive: Bool) {
         for (name, directory) in remembered?.children ?? [:] where !children.contains(name) {
             let path = children.directory + [UInt8(ascii: "/")] + name
@@ -134,7 +133,7 @@ private final class ListingMeter {
     }
 }
 
-/// The nodes directly below one directory, while they are collected.
+/// Collects the children of one directory.
 private struct Children {
     /// The directory's path.
     let directory: [UInt8]
@@ -155,10 +154,10 @@ private struct Children {
         if let meter { meter.add(node) } else { nodes.append(node) }
     }
 
-    /// Bytes of a child's key before its name.
+    /// The length of the key prefix before a child's name.
     var prefixBytes: Int { directory.count + 1 }
 
-    /// Whether a name has a node that listings show.
+    /// Whether a child with this name appears in listings.
     func accepts(_ name: ArraySlice<UInt8>) -> Bool {
         !name.isEmpty && !name.elementsEqual(".".utf8) && !name.elementsEqual("..".utf8) && !KeyspaceNode.isHidden(name)
     }
@@ -179,7 +178,7 @@ private struct Children {
                 modifiedIndex: createdIndex, createdIndex: createdIndex))
     }
 
-    /// By key. A file whose name a directory with keys bears as well is left out: the directory is the node.
+    /// Returns the children sorted by key. If a file and a directory have the same name, the file is omitted.
     consuming func sorted() -> [KeyspaceNode] {
         var kept = nodes
         if !directories.isEmpty {

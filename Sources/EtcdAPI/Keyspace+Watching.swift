@@ -1,13 +1,12 @@
 import RegistryStore
 
 extension Keyspace {
-    /// Begins to wait for changes at a path.
+    /// Starts a v2 watch on a path.
     ///
-    /// - Parameters:
-    ///   - since: the index of the first event wanted; 0 for the next one.
-    /// - Returns: the events, and the index of the store as the wait began.
-    /// - Throws: `historyCleared` when events since then are not known here, as for an index of another node. The error
-    ///   names a greater index, with which the client can go on once it has read anew.
+    /// - Parameter since: The index of the first event to deliver, or 0 for the next event.
+    /// - Returns: The events, and the store's index when the watch started.
+    /// - Throws: `historyCleared` if this node cannot resume from `since`, for example another node's index.
+    ///   The error contains a greater index, from which the client can resume after reading again.
     func watch(
         _ path: [UInt8], recursive: Bool, stream: Bool, since: UInt64
     ) throws(V2Error) -> (events: EtcdEvents, index: Int64) {
@@ -16,7 +15,8 @@ extension Keyspace {
             let index = registry.revision(above: first, for: namespace)
             throw .cleared(oldest: index, asked: since, index: index)
         }
-        // The history hears of its own tenant's changes alone; what was before this moment it has heard.
+        // The history sees only its own tenant's changes, so its index can lag. It has seen every change up to this
+        // index.
         let before = self.index
         guard let slot = shared.v2Watches.slot(for: namespace, limit: history.watchesMax) else {
             history.countRefusedWatch()

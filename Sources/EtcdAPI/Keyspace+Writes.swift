@@ -1,26 +1,26 @@
 import RegistryStore
 
-/// What a v2 write puts.
+/// The payload of a v2 write.
 struct KeyspaceWrite {
     var value: [UInt8]
-    /// Seconds of a lease of the key alone; nil for a key that stays, which takes an old lease away.
+    /// The TTL in seconds of a lease for this key alone. Nil makes the key permanent and removes any existing lease.
     var ttl: Int64?
-    /// Keeps the value there is and only sets the ttl.
+    /// Whether to keep the current value and only set the TTL.
     var refresh = false
-    /// Puts a directory; the value has no meaning then.
+    /// Whether to create a directory, in which case `value` is ignored.
     var directory = false
 
     var lease: LeaseRequest { ttl.map { .own(milliseconds: $0 * 1000) } ?? .permanent }
 }
 
-/// A comparison of a key with what it must be.
+/// The `prevValue` and `prevIndex` conditions of a v2 write.
 struct KeyspaceComparison {
     /// Empty when the value is not compared.
     var value: [UInt8]
     /// 0 when the index is not compared.
     var index: UInt64
 
-    /// The cause of the error when a node is not as it must be: `[asked != actual]` for each that differs.
+    /// Returns the error cause, `[expected != actual]` for each mismatch, or nil if the comparison succeeds.
     func failure(value actual: [UInt8], index actualIndex: Int64) -> [UInt8]? {
         let valueDiffers = !value.isEmpty && value != actual
         let indexDiffers = index != 0 && index != UInt64(max(actualIndex, 0))
@@ -33,25 +33,25 @@ struct KeyspaceComparison {
 
 /// A write of the v2 API.
 enum KeyspaceOperation {
-    /// Creates a key or replaces it whole: `PUT` without conditions. A directory may take a key's place.
+    /// Creates or replaces a key: an unconditional `PUT`. A directory may replace a key.
     case set([UInt8], KeyspaceWrite)
     /// Creates a key or a directory that must not exist: `PUT` with `prevExist=false`.
     case create([UInt8], KeyspaceWrite)
     /// Creates a key or a directory below a directory, named by the next index in 20 digits: `POST`.
     case append(below: [UInt8], KeyspaceWrite)
-    /// Writes a key that must exist: `PUT` with `prevExist=true`. Of a directory it sets the ttl.
+    /// Updates an existing key, or the TTL of a directory: `PUT` with `prevExist=true`.
     case update([UInt8], KeyspaceWrite)
-    /// Writes a key that must be as compared.
+    /// Writes a key if the comparison succeeds.
     case compareAndSwap([UInt8], KeyspaceComparison, KeyspaceWrite)
-    /// Deletes a key that must be as compared.
+    /// Deletes a key if the comparison succeeds.
     case compareAndDelete([UInt8], KeyspaceComparison)
-    /// Deletes a key or a directory: an empty one with `directory`, one with all below it, under one index, with
-    /// `recursive`.
+    /// Deletes a key, an empty directory (with `directory`), or a directory and its contents in one revision (with
+    /// `recursive`).
     case delete([UInt8], directory: Bool, recursive: Bool)
 }
 
-/// A write as it was planned with the tree at a moment: what the store is asked for, and what is told of it once the
-/// store has done so.
+/// A write planned against the current tree: the intents to apply, and a closure that builds the event from the store's
+/// receipt.
 struct KeyspaceStep {
     let intents: [Intent]
     let note: WriteNote
@@ -59,22 +59,22 @@ struct KeyspaceStep {
 }
 
 extension Keyspace {
-    /// How often a write is tried again when another door changes the key between look and batch.
+    /// The maximum number of attempts when another API changes the key between planning and applying.
     private static let attemptsMax = 64
-    /// The same where each try goes to a cluster, which tries by itself, too.
+    /// The maximum number of attempts with an external cluster, whose writer also retries.
     private static let attemptsMaxThere = 8
 
-    /// Writes to the registry, at once.
+    /// Writes to the registry synchronously.
     func write(_ operation: KeyspaceOperation) throws(V2Error) -> KeyspaceEvent {
         try turn { () throws(V2Error) in try plan(operation) }
     }
 
-    /// Writes through another writer, of which the registry is the copy. Others may come between the look and the
-    /// batch: then the conditions do not hold, and the write is planned again.
+    /// Writes to the external store that the registry mirrors. If another client writes between planning and applying,
+    /// the preconditions fail and the write is planned again.
     ///
-    /// A key that is named by the next index has the name of its revision unless somebody else writes at that moment;
-    /// the names are unique and grow all the same. Writes of this node wait for each other, else only the first of
-    /// those with the same name would succeed.
+    /// The name of an in-order key equals its revision unless another client writes concurrently. Names are unique and
+    /// increasing in either case. In-order writes on this node are serialized, because otherwise they would pick the
+    /// same name and only the first would succeed.
     func write(
         _ operation: KeyspaceOperation, through writer: any RegistryWriter
     ) async throws(V2Error) -> KeyspaceEvent {
@@ -89,7 +89,7 @@ extension Keyspace {
         return try await write()
     }
 
-    /// Plans and sends a write, again when somebody else came between.
+    /// Plans and sends a write, and retries if it conflicts with a concurrent write.
     func plannedWrite(
         through writer: any RegistryWriter, _ plan: () throws(V2Error) -> KeyspaceStep
     ) async throws(V2Error) -> KeyspaceEvent {
@@ -110,7 +110,7 @@ extension Keyspace {
         throw V2Error(.overloaded, cause: "the key is being modified concurrently; retry", index: index)
     }
 
-    /// Looks what an operation means now. For who has the turn.
+    /// Plans an operation against the current tree. The caller must hold the `writers` lock.
     private func plan(_ operation: KeyspaceOperation) throws(V2Error) -> KeyspaceStep {
         switch operation {
         case .set(let path, let write): try set(path, write)
@@ -197,8 +197,8 @@ extension Keyspace {
 
     // MARK: Steps
 
-    /// Plans and applies a write as the only one of the v2 API, again when another door came between its look and its
-    /// batch.
+    /// Plans and applies a write under the `writers` lock, and retries if it conflicts with a write through another
+    /// API.
     func turn(_ plan: () throws(V2Error) -> KeyspaceStep) throws(V2Error) -> KeyspaceEvent {
         try taking { () throws(V2Error) in
             for _ in 1..<Self.attemptsMax {
@@ -213,7 +213,7 @@ extension Keyspace {
         }
     }
 
-    /// Does something when no other v2 writer looks or applies.
+    /// Runs `body` under the `writers` lock.
     private func taking<Outcome>(_ body: () throws(V2Error) -> Outcome) throws(V2Error) -> Outcome {
         let result: Result<Outcome, V2Error> = writing {
             do throws(V2Error) { return .success(try body()) } catch { return .failure(error) }
@@ -221,7 +221,7 @@ extension Keyspace {
         return try result.get()
     }
 
-    /// Whether a key was not as it was looked at.
+    /// Whether the error means that the key changed after the write was planned.
     private static func isChangedMeanwhile(_ error: V2Error) -> Bool {
         error.code == .compareFailed && error.cause.isEmpty
     }
@@ -230,7 +230,7 @@ extension Keyspace {
         if path.isEmpty { throw V2Error(.rootReadOnly, cause: "/", index: index) }
     }
 
-    /// The file at a path that is to be set; nil when nothing stands there.
+    /// Returns the file at a path that is about to be set, or nil if there is none. Throws for a directory.
     private func file(at path: [UInt8]) throws(V2Error) -> Entry? {
         switch find(path) {
         case .directory: throw V2Error(.notAFile, cause: path, index: index)
@@ -239,7 +239,7 @@ extension Keyspace {
         }
     }
 
-    /// The file at a path, which must be as compared.
+    /// Returns the file at `path`. Throws if it is missing or the comparison fails.
     private func compared(_ path: [UInt8], _ comparison: KeyspaceComparison) throws(V2Error) -> Entry {
         guard let entry = try file(at: path) else { throw missing(path, index: index) }
         let failure = comparison.failure(value: registry.value(of: entry), index: index(of: entry.modRevision))
@@ -251,7 +251,7 @@ extension Keyspace {
         !hasKeys(below: path) && remembering { $0.directory(at: path[...]) }?.children.isEmpty != false
     }
 
-    /// Puts a key and makes the event of it.
+    /// Plans a put.
     private func put(
         _ path: [UInt8], _ write: KeyspaceWrite, _ note: WriteNote, preconditions: [Precondition]
     ) throws(V2Error) -> KeyspaceStep {
@@ -291,7 +291,8 @@ extension Keyspace {
         }
     }
 
-    /// The indices of the directories at and above a path that the memory does not know but the store has keys below.
+    /// Returns the `createdIndex` of `path` and its ancestors, for those that contain keys but are not in
+    /// `DirectoryMemory`.
     func createdIndices(above path: ArraySlice<UInt8>) -> [[UInt8]: Int64] {
         var known: [[UInt8]: Int64] = [:]
         var path = path
@@ -345,11 +346,11 @@ extension Keyspace {
         }
     }
 
-    /// The only place where errors of the store become errors of the v2 API.
+    /// Converts a store error to a v2 error. This is the only place that does so.
     func v2Error(_ error: RegistryError) -> V2Error {
         switch error {
         case .preconditionFailed, .notFound:
-            // Without a cause: the key is not as it was looked at, so it is looked at again.
+            // An empty cause means that the key changed after planning, which triggers a retry.
             V2Error(.compareFailed, cause: [])
         case .limitExceeded(let limit, let value, let bound):
             V2Error(

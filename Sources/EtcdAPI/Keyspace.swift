@@ -2,47 +2,49 @@ import Basics
 package import RegistryStore
 import Synchronization
 
-/// etcd's view of the registry: one namespace as a space of keys whose revisions are etcd's indices.
+/// Presents one namespace of the registry as an etcd key space.
 ///
-/// The v2 API shows it as a tree: a directory is any proper prefix of a stored key that ends before a `/`, plus what
-/// `DirectoryMemory` remembers. Only keys that are clean paths (`/a/b`) have a node; where another door has put both a
-/// key and keys below it, the node is the directory. Keys and values are bytes and are never decoded here.
+/// The v2 API shows it as a tree. A directory is any proper prefix of a stored key that ends before a `/`, or any
+/// directory in `DirectoryMemory`. Only keys that are clean paths (`/a/b`) have a node. If another API has put both a
+/// key and keys below it, the node is the directory. Keys and values are opaque bytes.
 ///
-/// Indices are the store's revisions of this node, in v2 and v3 alike.
+/// v2 indices and v3 revisions are both this node's store revisions.
 ///
-/// The tree's rules (a file has no children, a directory no value) bind the writers of the v2 API among themselves:
-/// they take turns under one lock. Against the other doors each write is a batch of its own with the preconditions it
-/// needs. Observers of the registry run below that lock and must not call the key space.
+/// The tree's rules (a file has no children, a directory has no value) are enforced only among v2 writers, which are
+/// serialized by one lock. Preconditions on each batch guard against writes through other APIs. Registry observers run
+/// under that lock and must not call the key space.
 package final class Keyspace: Sendable {
     let registry: Registry
-    /// Where v2 writes go when the registry is only the copy of it; nil for the registry itself.
+    /// The writer for the external store that the registry mirrors, or nil to write to the registry directly.
     let writer: (any RegistryWriter)?
-    /// What keeps the registry over restarts; nil when nothing does.
+    /// Persists the registry across restarts. Nil without persistence.
     let durability: (any RegistryDurability)?
     let namespace: Namespace
-    /// What the store keeps of the directories.
+    /// The namespace that holds the directory markers.
     let markers: Namespace
-    /// What directories begin with that another key space of this node ends; nil when all are ended here.
+    /// The prefix of the directories that another key space on this node expires, or nil if this one expires all of
+    /// them.
     let leftToOthers: [UInt8]?
-    /// Where this node's revisions begin, and its mark in them.
+    /// This node's starting revision and revision tag.
     package let numbers: RevisionNumbers
-    /// The id this node bears as a cluster of its own; a client that wanders to another node sees another cluster.
+    /// The cluster ID that this node reports. Each node is its own cluster, so a client that switches nodes sees a
+    /// different ID.
     let clusterID: UInt64
-    /// The last events, and who waits for the next ones.
+    /// The recent v2 events and the v2 watches.
     let history: EventHistory
     let shared: SharedLimits
     let clock: RegistryClock
     let statistics = OperationCounts()
     let longAnswers = LongAnswers()
-    /// Held by v2 writers from their first look at the tree until their batch is applied.
+    /// Held by a v2 writer from planning until its batch is applied.
     private let writers = Mutex<Void>(())
-    /// Where writers wait that make keys in order in a cluster.
+    /// Serializes the creation of in-order keys in an external cluster.
     let appends = WriterQueue()
-    /// Held for short look-ups only, of the store too.
+    /// Hold this lock only for short lookups, which may call the store.
     private let memory: Mutex<DirectoryMemory>
-    /// What the store has said of directories and the memory does not know yet.
+    /// The directory changes that have not been applied to `memory` yet.
     let news: DirectoryNews
-    /// Held for short look-ups only, by observers too: who holds it must not call the store.
+    /// Hold this lock only for short lookups. Observers take it too, so the holder must not call the store.
     private let creations: Creations
 
     private final class Creations: Sendable {
@@ -51,16 +53,16 @@ package final class Keyspace: Sendable {
     }
 
     /// - Parameters:
-    ///   - registry: the store, which every door shares.
-    ///   - writer: what writes go through when the registry is the copy of an etcd cluster: `numbers` must be
-    ///     `.clusters` then, and the cluster must have the `places` for directories.
-    ///   - durability: what keeps the registry over restarts: writes are answered when they are kept.
-    ///   - namespace: the keys this view shows.
-    ///   - leftToOthers: what directories begin with that another key space sees the end of.
-    ///   - numbers: where the registry's revisions begin, unless they have; nil for those of a node alone.
-    ///   - rememberedDirectories: bound of the tree's memory, for directories and for kept creations each.
-    ///   - watches: bound on those who wait at once.
-    ///   - shared: the limits of the default tenant's key space, for those of other tenants; nil for new ones.
+    ///   - registry: The store, shared by all APIs.
+    ///   - writer: The writer to use if the registry mirrors an etcd cluster. `numbers` must then be
+    ///     `.clusters`, and the store must be configured with the `places` for directories.
+    ///   - durability: Persists the registry. If set, responses wait until the write is durable.
+    ///   - namespace: The namespace to present.
+    ///   - leftToOthers: The prefix of the directories that another key space expires.
+    ///   - numbers: Where revisions start, unless they already have. Nil for a single node's default.
+    ///   - rememberedDirectories: The limit for `DirectoryMemory` and, separately, for `CreationMemory`.
+    ///   - watches: The maximum number of concurrent v2 watches.
+    ///   - shared: For other tenants, the limits of the default tenant's key space. Nil creates new limits.
     package init(
         registry: Registry, writer: (any RegistryWriter)? = nil, durability: (any RegistryDurability)? = nil,
         namespace: Namespace = .default, leftToOthers: [UInt8]? = nil, numbers: RevisionNumbers? = nil,
@@ -101,28 +103,28 @@ package final class Keyspace: Sendable {
         self.history = EventHistory(bounds: bounds, views: views, budget: shared.history)
         news = DirectoryNews(namespace: namespace, clock: clock, index: { $0 })
         recallCreations()
-        // All tenants share the revisions: the default one's key space is there before all others.
+        // All tenants share one revision counter, and the default tenant's key space is always created first.
         if namespace == .default { numbers.begin(in: registry) }
         registry.addObserver(history, of: namespace)
         history.recall(from: registry)
         registry.addObserver(news, of: namespace)
     }
 
-    /// The cluster's id as v2 shows it.
+    /// The cluster ID in v2's hexadecimal format.
     var clusterText: String { String(clusterID, radix: 16) }
 
-    /// The index of the store now: the highest that any node bears.
+    /// The store's current index, which is at least that of any node in the tree.
     var index: Int64 { index(of: registry.revision) }
 
-    /// etcd's index for a revision of the store: the same number.
+    /// Returns the etcd index for a store revision, which is the same number.
     func index(of revision: Int64) -> Int64 { revision }
 
-    /// A stable id of 64 bits with the highest set (so that it shows as 16 digits): FNV-1a of the text.
+    /// Returns a stable 64-bit ID: the FNV-1a hash of `text` with the top bit set, so that it has 16 hex digits.
     static func identifier(of text: String) -> UInt64 {
         FNV1a(text.utf8).value | 1 << 63
     }
 
-    /// Looks something up in the tree's memory, or notes it there.
+    /// Runs `body` with exclusive access to `DirectoryMemory`, after applying any queued changes.
     func remembering<Result>(_ body: (inout DirectoryMemory) -> Result) -> Result {
         memory.withLock { memory in
             if let news = news.take() { learn(news, &memory) }
@@ -130,12 +132,12 @@ package final class Keyspace: Sendable {
         }
     }
 
-    /// The index of creation of a key, for its state at a modified index.
+    /// Returns the `createdIndex` of the version of `key` that was written at `modifiedIndex`.
     func createdIndex(of key: [UInt8], modifiedIndex: Int64) -> Int64 {
         creations.memory.withLock { $0.createdIndex(of: key, modifiedIndex: modifiedIndex) }
     }
 
-    /// Notes that an update kept the index of creation. For v2 writers, one at a time.
+    /// Records that an update preserved a key's `createdIndex`. The caller must hold the `writers` lock.
     func keep(createdIndex: Int64, of key: [UInt8], modifiedIndex: Int64) {
         let full = creations.memory.withLock { $0.needsPruning(for: key) ? $0.notes : nil }
         let kept = full?.filter { key, note in
@@ -155,8 +157,8 @@ package final class Keyspace: Sendable {
         if isKnown { durability?.keep(note: nil, of: place(ofNote: key)) }
     }
 
-    /// Notes of all tenants are kept side by side: those of the default one by their keys, which are paths, the others'
-    /// behind a zero octet and their namespace.
+    /// Returns the persistence key of a note. All tenants share one table: the default tenant uses the key itself,
+    /// which is a path, and other tenants prefix it with their namespace between zero bytes.
     private func place(ofNote key: [UInt8]) -> [UInt8] { startOfNotes + key }
 
     private var startOfNotes: [UInt8] { namespace == .default ? [] : [0] + Array(namespace.text.utf8) + [0] }
@@ -167,10 +169,10 @@ package final class Keyspace: Sendable {
         return (Namespace(text: String(decoding: text, as: UTF8.self)), Array(place.dropFirst(text.count + 2)))
     }
 
-    /// Takes over the notes of an earlier process, as far as they still hold.
+    /// Loads the persisted notes that are still valid.
     ///
-    /// The default tenant's key space is there before all others, and forgets what does not hold of theirs as well:
-    /// those who had them may never ask again.
+    /// The default tenant's key space, which is created first, also deletes other tenants' stale notes, because those
+    /// tenants may never send another request.
     private func recallCreations() {
         let start = startOfNotes
         for (place, bytes) in durability?.keptNotes ?? [:] where place.starts(with: start) {
@@ -185,30 +187,30 @@ package final class Keyspace: Sendable {
         }
     }
 
-    /// How many creations are noted, and how many were not for want of room.
+    /// The number of notes in `CreationMemory`, and the number dropped because of its limit.
     var creationCounts: (notes: Int, forgotten: Int) {
         creations.memory.withLock { ($0.notes.count, $0.forgotten) }
     }
 
-    /// Runs a v2 write when no other one runs.
+    /// Runs `body` under the `writers` lock.
     func writing<Result>(_ body: () -> Result) -> Result { writers.withLock { _ in body() } }
 
     // MARK: The tree
 
-    /// What stands at a path.
+    /// The kind of node at a path.
     enum Found {
         case file(Entry)
         case directory
     }
 
-    /// What stands at a clean path; the root is the empty path.
+    /// Looks up a clean path. The root is the empty path.
     func find(_ path: [UInt8]) -> Found? {
         if path.isEmpty || hasKeys(below: path) { return .directory }
         if let entry = registry.entry(namespace: namespace, key: path) { return .file(entry) }
         return remembering { $0.directory(at: path[...]) } == nil ? nil : .directory
     }
 
-    /// The error for a path at which nothing stands: the first part that is missing, or the file in the way.
+    /// Returns the error for a nonexistent path. It names the first missing component, or the ancestor that is a file.
     func missing(_ path: [UInt8], index: Int64) -> V2Error {
         for end in path.indices.dropFirst() where path[end] == UInt8(ascii: "/") {
             let ancestor = Array(path[..<end])
@@ -221,7 +223,7 @@ package final class Keyspace: Sendable {
         return V2Error(.keyNotFound, cause: path, index: index)
     }
 
-    /// Checks that no file stands above a path at which a key is to be put.
+    /// Throws if an ancestor of `path` is a file.
     func checkDirectories(above path: [UInt8]) throws(V2Error) {
         guard let slash = path.lastIndex(of: UInt8(ascii: "/")), slash > 0, !hasKeys(below: Array(path[..<slash]))
         else {
@@ -241,10 +243,10 @@ package final class Keyspace: Sendable {
     /// The range of the keys below a directory.
     static func bounds(below path: [UInt8]) -> KeyRange { KeyRange(prefix: path + [UInt8(ascii: "/")]) }
 
-    /// The node of a directory, with the index of when it came to be, as far as that is remembered, else of when its
-    /// first key did.
+    /// Returns a directory's node. Its index is the recorded `createdIndex` if known, or else the create revision of
+    /// its first key.
     ///
-    /// - Parameter nodes: nil where the children are not asked for.
+    /// - Parameter nodes: The children, or nil if they were not requested.
     func directoryNode(_ path: [UInt8], nodes: [KeyspaceNode]? = nil) -> KeyspaceNode {
         let remembered = path.isEmpty ? nil : remembering { $0.directory(at: path[...]) }
         let created =
@@ -275,28 +277,28 @@ package final class Keyspace: Sendable {
             createdIndex: created)
     }
 
-    /// When an entry ends; nil when it stays, or when its lease does not run.
+    /// Returns an entry's expiry, or nil if it is permanent or its lease is not running.
     func life(of entry: Entry) -> KeyspaceLife? {
         guard let lease = registry.leaseInfo(of: entry), let left = lease.remainingMilliseconds else { return nil }
         return KeyspaceLife(endsAt: lease.renewedAt &+ lease.lengthMilliseconds, millisecondsLeft: left)
     }
 
-    /// As `life(of:)`, for observers, who must not ask the store; also for an entry that is gone.
+    /// Like `life(of:)`, but safe in observers because it does not call the store. It also works for a removed entry.
     private static func life(of entry: Entry, by deadlines: LeaseDeadlines, now: Moment) -> KeyspaceLife? {
         guard entry.lease != nil else { return nil }
         if deadlines.isPreserved(entry.deadlineSlot) { return KeyspaceLife(endsAt: now.unix, millisecondsLeft: 0) }
         let deadline = deadlines.deadline(entry.deadlineSlot)
-        // Suspended, or counted by another node: not known here.
+        // The lease is suspended or owned by another node, so the deadline is unknown.
         guard deadline >= 0, deadline != .max else { return nil }
         let left = deadline &- now.monotonic
         return KeyspaceLife(endsAt: now.unix &+ left, millisecondsLeft: left)
     }
 
-    /// What is at a path, as `GET` shows it.
+    /// Reads a path, as for `GET`.
     ///
-    /// - Parameter recursive: whether directories below show their nodes.
+    /// - Parameter recursive: Whether to include the contents of subdirectories.
     func read(_ path: [UInt8], recursive: Bool) throws(V2Error) -> KeyspaceEvent {
-        // Taken first: who watches from the next index on sees again what happened since, and misses nothing.
+        // Read the index first: a client that watches from the next index may then see a change twice, but misses none.
         let index = self.index
         switch find(path) {
         case nil:

@@ -2,9 +2,9 @@
 struct KeyspaceNode: Sendable {
     enum Kind: Sendable {
         case file(value: [UInt8])
-        /// `nodes` is nil where the children were not asked for.
+        /// `nodes` is nil if the children were not requested.
         case directory(nodes: [KeyspaceNode]?)
-        /// A node that a deletion took: no value any more, and of a directory only that it was one.
+        /// A deleted node, which has no value or children.
         case removed(wasDirectory: Bool)
     }
 
@@ -15,7 +15,7 @@ struct KeyspaceNode: Sendable {
     var modifiedIndex: Int64
     var createdIndex: Int64
 
-    /// What is left of the node when it is removed.
+    /// This node as it appears in a delete event.
     var removed: KeyspaceNode {
         var wasDirectory = false
         if case .directory = kind { wasDirectory = true }
@@ -24,27 +24,27 @@ struct KeyspaceNode: Sendable {
             createdIndex: createdIndex)
     }
 
-    /// Whether listings leave the node out: its last path part starts with `_`.
+    /// Whether listings omit a node with this name, which is the case if it starts with `_`.
     static func isHidden(_ name: ArraySlice<UInt8>) -> Bool { name.first == UInt8(ascii: "_") }
 }
 
-/// When a node ends.
+/// A node's `expiration` and `ttl`.
 struct KeyspaceLife: Sendable, Equatable {
-    /// Unix milliseconds of the end, if nobody renews it.
+    /// The expiry time in Unix milliseconds, unless the node is refreshed.
     let expiration: Int64
-    /// Whole seconds left, rounded up; 0 when it is over.
+    /// The remaining seconds, rounded up, or 0 if expired.
     let secondsLeft: Int64
 
     /// - Parameters:
-    ///   - endsAt: Unix milliseconds.
-    ///   - millisecondsLeft: of the monotonic clock; negative when it is over.
+    ///   - endsAt: The expiry time in Unix milliseconds.
+    ///   - millisecondsLeft: The remaining time on the monotonic clock. Negative if expired.
     init(endsAt: Int64, millisecondsLeft: Int64) {
         expiration = endsAt
         secondsLeft = millisecondsLeft > 0 ? (millisecondsLeft &+ 999) / 1000 : 0
     }
 }
 
-/// What an operation did, or what a read found.
+/// The result of a v2 read or write.
 struct KeyspaceEvent: Sendable {
     enum Action: String, Sendable, CaseIterable {
         case get, set, create, update, compareAndSwap, delete, compareAndDelete, expire
@@ -56,6 +56,6 @@ struct KeyspaceEvent: Sendable {
     /// The index of the store after the operation.
     var index: Int64
 
-    /// etcd answers 201 for these.
+    /// Whether the operation created the node, for which etcd responds with 201.
     var isCreation: Bool { action == .create || (action == .set && previous == nil) }
 }

@@ -1,12 +1,13 @@
 import GRPC
 import NIOCore
 
-/// Where answers are made that take long: one after the other, away from the event loops, so that the other clients of
-/// a connection's loop wait for none of them and no two are in memory before they are counted.
+/// Builds large responses one at a time, off the event loops. Other clients on a loop are not blocked, and at most one
+/// response exists that is not yet charged to the memory budget.
 ///
-/// What waits here are requests, which their connections bound and count.
+/// The queue needs no limit of its own, because connections already limit and count the waiting requests.
 actor LongAnswers {
-    /// From so many keys on an answer is taken to be long: a loop makes one of as many in about a millisecond.
+    /// The number of keys above which a response counts as large. Building a response of this size takes about a
+    /// millisecond.
     static let keys = 1000
 
     func make<Answer: Sendable, Failure: Error>(
@@ -17,9 +18,9 @@ actor LongAnswers {
 }
 
 extension V3Context {
-    /// An answer that is made at once, or where long ones are made.
+    /// Builds a response immediately, or on `LongAnswers` if `isLong` is true.
     ///
-    /// - Parameter mayWrite: whether it is given only once what it wrote is kept.
+    /// - Parameter mayWrite: Whether the response must wait until its writes are durable.
     func answer(
         isLong: Bool, mayWrite: Bool = false, _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
     ) throws(GRPCStatus) -> GRPCAnswer {
@@ -27,7 +28,7 @@ extension V3Context {
         let longAnswers = keyspace.longAnswers
         return .later { () throws(GRPCStatus) in
             let answer = try await longAnswers.make { () throws(GRPCStatus) in
-                // Its turn may come when nobody waits any more.
+                // The call may have been cancelled while it was queued.
                 if Task.isCancelled { throw GRPCStatus(.cancelled, "context canceled") }
                 return try body()
             }

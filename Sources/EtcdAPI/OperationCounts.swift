@@ -1,6 +1,6 @@
 import Synchronization
 
-/// How the v2 API's operations ended since the start, for `/v2/stats/store` and the metrics.
+/// Counts successful and failed v2 operations since startup, for `/v2/stats/store` and the metrics.
 final class OperationCounts: Sendable {
     struct Outcomes: Sendable {
         var succeeded = 0

@@ -1,13 +1,13 @@
 import RegistryStore
 
-/// Where the revisions of a node begin: v2 indices and v3 revisions are the store's revisions as they are.
+/// Determines where a node's revisions start. v2 indices and v3 revisions are the store's revisions, unchanged.
 ///
-/// How they go on, and from which of them a client may go on, the store says (`Registry.beginRevisions`). A registry
-/// that was kept goes on with its last one; then only the mark has a meaning here.
+/// The store decides how revisions advance and from which ones a client may resume (`Registry.beginRevisions`). A
+/// persisted registry continues from its last revision, in which case only `tag` matters.
 package struct RevisionNumbers: Sendable, Hashable {
-    /// This node's mark in all its revisions and lease ids; 0 for a node alone.
+    /// The tag that identifies this node in its revisions and lease IDs, or 0 for a single node.
     package let tag: UInt8
-    /// When this process started; nil for the revisions of an etcd cluster.
+    /// When this process started, or nil if the revisions come from an etcd cluster.
     private let startUnixMilliseconds: Int64?
 
     package init(startUnixMilliseconds: Int64) { self.init(tag: 0, startUnixMilliseconds: startUnixMilliseconds) }
@@ -17,12 +17,12 @@ package struct RevisionNumbers: Sendable, Hashable {
         self.startUnixMilliseconds = startUnixMilliseconds
     }
 
-    /// With the mark of a node in a gossip cluster.
+    /// Returns a copy with the tag of a node in a gossip cluster.
     package func tagged(_ tag: UInt8) -> RevisionNumbers {
         RevisionNumbers(tag: tag, startUnixMilliseconds: startUnixMilliseconds)
     }
 
-    /// Those of a registry that is the copy of an etcd cluster: the revisions are the cluster's as they are.
+    /// For a registry that mirrors an etcd cluster and uses its revisions unchanged.
     package static let clusters = RevisionNumbers(tag: 0, startUnixMilliseconds: nil)
 
     func begin(in registry: Registry) {

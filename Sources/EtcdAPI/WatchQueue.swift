@@ -1,13 +1,13 @@
 import Synchronization
 
-/// The events of one watch that its client has not taken yet; one task takes them.
+/// The undelivered events of one v2 watch. A single task consumes them.
 final class WatchQueue: Sendable {
     private typealias Waiter = CheckedContinuation<HistoryEvent?, Never>
 
     private struct State {
         var events: [HistoryEvent]
         var hasEnded = false
-        /// It has ended since there was no room for an event.
+        /// Whether the queue ended because it overflowed.
         var wasCut = false
         var waiter: Waiter?
     }
@@ -15,14 +15,14 @@ final class WatchQueue: Sendable {
     let path: [UInt8]
     let recursive: Bool
     let stream: Bool
-    /// The index of the first event wanted.
+    /// The index of the first event to deliver.
     let first: Int64
     private let bound: Int
     private let state: Mutex<State>
 
     /// - Parameters:
-    ///   - past: events that have happened already.
-    ///   - bound: further events it holds.
+    ///   - past: Historical events to deliver first.
+    ///   - bound: The capacity in addition to `past`.
     init(path: [UInt8], recursive: Bool, stream: Bool, first: Int64, past: [HistoryEvent], bound: Int) {
         self.path = path
         self.recursive = recursive
@@ -32,7 +32,7 @@ final class WatchQueue: Sendable {
         state = Mutex(State(events: past))
     }
 
-    /// Takes an event in; false when there is no room, and then the queue ends behind the events it holds.
+    /// Enqueues an event. Returns false if the queue is full, in which case it ends after the events it already holds.
     func offer(_ event: HistoryEvent) -> Bool {
         let (waiter, isTaken) = state.withLock { state -> (Waiter?, Bool) in
             guard !state.hasEnded else { return (nil, true) }
@@ -52,10 +52,10 @@ final class WatchQueue: Sendable {
         return isTaken
     }
 
-    /// Whether it ended since its client was too slow.
+    /// Whether the queue ended because its client was too slow.
     var wasCut: Bool { state.withLock { $0.wasCut } }
 
-    /// Ends the queue; events that nobody took are dropped.
+    /// Ends the queue and drops any undelivered events.
     func end() {
         let waiter = state.withLock { state in
             state.hasEnded = true
@@ -66,13 +66,13 @@ final class WatchQueue: Sendable {
         waiter?.resume(returning: nil)
     }
 
-    /// The next event; nil when the queue has ended or the task is cancelled.
+    /// Returns the next event, or nil if the queue has ended or the task is cancelled.
     func next() async -> HistoryEvent? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { (waiter: Waiter) in
                 let ready = state.withLock { state -> HistoryEvent?? in
                     if !state.events.isEmpty { return .some(state.events.removeFirst()) }
-                    // A cancellation before this point found no waiter to wake, so it is looked at here.
+                    // An earlier cancellation found no waiter to resume, so check for it here.
                     if state.hasEnded || Task.isCancelled { return .some(nil) }
                     state.waiter = waiter
                     return nil

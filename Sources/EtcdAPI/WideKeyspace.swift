@@ -1,21 +1,21 @@
 package import RegistryStore
 import Synchronization
 
-/// The whole key space of a cluster, for v2 requests about keys that the node does not follow for its names.
+/// An on-demand mirror of an external cluster's whole key space, for v2 requests outside the service prefix.
 ///
-/// It is a copy of its own, followed from the first such request until nobody has asked for it for ten minutes, waits
-/// at it or has a directory there that is to end. Keys for names stay with the copy that is always followed.
+/// The mirror starts with the first such request. It stops after ten minutes with no requests, watches or expiring
+/// directories. Keys under the service prefix are always served from the main mirror.
 package final class WideKeyspace: Sendable {
-    /// A copy of all keys, and what follows it.
+    /// A mirror of all keys, and the operations that drive it.
     package struct Source: Sendable {
         let keyspace: Keyspace
         let writer: any RegistryWriter
         let run: @Sendable () async -> Void
-        /// Whether the copy has been read once.
+        /// Whether the initial list has completed.
         let hasContent: @Sendable () -> Bool
-        /// Whether there is more than the copy may hold.
+        /// Whether the cluster has more data than the mirror may hold.
         let isOverLimit: @Sendable () -> Bool
-        /// Waits, for a bounded time, until the copy shows a revision.
+        /// Waits, with a timeout, until the mirror reaches a revision.
         let show: @Sendable (Int64) async -> Void
 
         package init(
@@ -36,9 +36,9 @@ package final class WideKeyspace: Sendable {
         package init() {}
 
         package var starts = 0
-        /// Requests that were refused: the content did not come in time, or is too much.
+        /// Requests rejected because the initial list timed out or was too large.
         package var refused = 0
-        /// Times that the content was too much.
+        /// How often the cluster had too much data to mirror.
         package var overLimit = 0
         package var isFollowed = false
     }
@@ -48,7 +48,7 @@ package final class WideKeyspace: Sendable {
         var lastUse: Int64 = 0
         var blockedUntil: Int64 = 0
         var isStopping = false
-        /// The revision of the other copy that was waited for.
+        /// The last revision of the main mirror that this mirror was awaited for.
         var shown: Int64 = 0
         var counts = Counts()
     }
@@ -56,19 +56,19 @@ package final class WideKeyspace: Sendable {
     private let prefix: [UInt8]
     private let clock: RegistryClock
     private let idleMilliseconds: Int64
-    /// The revision of the copy that is always followed: who wrote by that one reads it here.
+    /// Returns the main mirror's revision. Requests wait for it, so that clients can read their own writes.
     private let revision: @Sendable () -> Int64
     private let make: @Sendable () -> Source
     private let state = Mutex(State())
 
     private static let patience: Duration = .seconds(3)
-    /// After too much content was met.
+    /// How long requests are rejected after the cluster was found to have too much data.
     private static let blockMilliseconds: Int64 = 60_000
 
     /// - Parameters:
-    ///   - prefix: of the keys that are always followed, with its slash at the end.
-    ///   - revision: of the copy of those.
-    ///   - make: a copy of all keys that is not followed yet.
+    ///   - prefix: The main mirror's prefix, including the trailing slash.
+    ///   - revision: Returns the main mirror's revision.
+    ///   - make: Creates a mirror of all keys that is not running yet.
     package init(
         besides prefix: [UInt8], clock: RegistryClock, idleMilliseconds: Int64 = 600_000,
         revision: @escaping @Sendable () -> Int64, make: @escaping @Sendable () -> Source
@@ -80,10 +80,10 @@ package final class WideKeyspace: Sendable {
         self.make = make
     }
 
-    /// Where such a copy keeps directories: those for names as the other copy has them.
+    /// Returns where this mirror stores directory markers. Those under `prefix` are shared with the main mirror.
     package static func places(besides prefix: [UInt8]) -> [MirrorPlace] {
         DirectoryMarker.places(below: prefix).map { place in
-            // Two keys of the cluster are two keys here.
+            // The cluster has two operation keys, which must map to distinct local keys.
             guard place.prefix == DirectoryMarker.operationKey else { return place }
             return MirrorPlace(
                 namespace: place.namespace, prefix: place.prefix + prefix, storePrefix: place.storePrefix)
@@ -98,10 +98,10 @@ package final class WideKeyspace: Sendable {
         }
     }
 
-    /// Whether a clean path is of the keys that are always followed.
+    /// Whether a clean path is outside the main mirror's prefix.
     func isBeside(_ path: [UInt8]) -> Bool { !(path + [UInt8(ascii: "/")]).starts(with: prefix) }
 
-    /// The whole key space, as new as the other copy. Follows it if need be.
+    /// Returns the whole key space, at least as recent as the main mirror. Starts the mirror if necessary.
     func keyspace() async throws(V2Error) -> Keyspace {
         do throws(V2Error) {
             let following = try take()
@@ -137,7 +137,7 @@ package final class WideKeyspace: Sendable {
         }
     }
 
-    /// A copy that is not whole is of no use to anybody.
+    /// Stops a mirror that has exceeded its limits, because an incomplete one is useless.
     private static func giveUpTooMuch(_ state: inout State, now: Int64) {
         guard let following = state.following, following.source.isOverLimit() else { return }
         following.end()
@@ -146,7 +146,7 @@ package final class WideKeyspace: Sendable {
         state.counts.overLimit += 1
     }
 
-    /// Lets go of the copy when it is not needed, and of all when the task is cancelled.
+    /// Stops the mirror whenever it is idle, and permanently when the task is cancelled.
     package func run() async {
         while (try? await Task.sleep(for: .seconds(1))) != nil { dropIdle() }
         let last = state.withLock { state in
@@ -173,7 +173,7 @@ package final class WideKeyspace: Sendable {
     }
 }
 
-/// A copy that is being followed.
+/// A running mirror.
 private final class Following: Sendable {
     let source: WideKeyspace.Source
     private let task: Task<Void, Never>
@@ -197,7 +197,7 @@ private final class Following: Sendable {
         }
     }
 
-    /// Whether somebody waits for events, or a directory is to be ended.
+    /// Whether the mirror has watches or a directory to expire.
     var isNeeded: Bool {
         source.keyspace.history.counts.watches > 0 || source.keyspace.endsDirectories
     }
@@ -220,7 +220,7 @@ private final class Following: Sendable {
                 throw V2Error(.internalError, cause: "the server is shutting down")
             }
         }
-        // What ended while nobody followed is not shown again.
+        // Remove the directories that expired while no mirror was running, before serving them.
         _ = await source.keyspace.expireDirectories(through: source.writer)
     }
 }

@@ -1,26 +1,27 @@
 import RegistryStore
 
-/// What a v2 writer tells the history of its batch: etcd's events name the operation, the store's changes do not.
+/// The details of a v2 write that `EventHistory` needs, because etcd's events name the operation and the store's
+/// changes do not.
 ///
-/// The store tells its observers within the writer's call, so a task-local value reaches the history with exactly the
-/// batch it belongs to. Where the write goes to a cluster and comes back with its events, the history is told before
-/// (`EventHistory.expect`). Batches without a note are other doors' writes.
+/// The store calls its observers within the writer's call, so a task-local value reaches the history with exactly the
+/// batch it belongs to. For a write to an external cluster, the note is registered in advance (`EventHistory.expect`).
+/// Batches without a note are writes through other APIs.
 struct WriteNote: Sendable {
     var action: KeyspaceEvent.Action
-    /// The key or directory it is about.
+    /// The key or directory being written.
     var key: [UInt8]
-    /// The event takes its index and wakes nobody.
+    /// Whether this is a TTL refresh, which consumes an index but does not notify watches.
     var isRefresh = false
-    /// What stood at the key when the writer looked, and how it showed then.
+    /// The entry at `key` when the write was planned. `previous` is its node at that time.
     var existing: Entry?
     var previous: KeyspaceNode?
-    /// The index of creation that the operation keeps.
+    /// The `createdIndex` that the operation preserves.
     var keptCreation: Int64?
-    /// The ttl that it gives, in seconds.
+    /// The TTL that the write sets, in seconds.
     var seconds: Int64?
-    /// The operation is about a directory: this one, without its new indices.
+    /// For a directory operation, the resulting directory without its new indices.
     var directory: KeyspaceNode?
-    /// The directories that go with it.
+    /// The subtree that is removed with the directory.
     var remembered: RememberedDirectory?
 
     @TaskLocal static var current: WriteNote?

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Lets tasks in one after the other, in the order they came.
+/// A FIFO asynchronous lock with a bounded wait queue.
 final class WriterQueue: Sendable {
     private struct State {
         var isTaken = false
@@ -8,10 +8,10 @@ final class WriterQueue: Sendable {
     }
 
     private let state = Mutex(State())
-    /// Tasks that wait; one more is not let in.
+    /// The maximum number of waiting tasks.
     private static let waitingMax = 256
 
-    /// Waits for the turn, which ends with `leave`; false when too many wait.
+    /// Acquires the lock, which `leave` releases. Returns false if too many tasks are waiting.
     func enter() async -> Bool {
         guard state.withLock({ $0.waiting.count < Self.waitingMax }) else { return false }
         await withCheckedContinuation { continuation in

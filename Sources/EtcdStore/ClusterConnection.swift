@@ -4,12 +4,13 @@ import NIOCore
 import SwiftProtobuf
 import Synchronization
 
-/// The one connection to the cluster that the follower makes and everything else uses too, with the token of its calls.
+/// The connection to the etcd cluster and its auth token. The follower opens it, and the writer and lease tasks share
+/// it.
 final class ClusterConnection: Sendable {
     private struct State {
         var client: GRPCClient?
         var token: String?
-        /// Another token is being asked for.
+        /// The token renewal in progress, if any.
         var renewal: Task<Result<Void, GRPCStatus>, Never>?
         /// Why there is no connection.
         var problem = "not connected yet"
@@ -27,7 +28,7 @@ final class ClusterConnection: Sendable {
 
     var isConnected: Bool { state.withLock { $0.client != nil } }
 
-    // MARK: Life
+    // MARK: Lifecycle
 
     /// Connects to an endpoint and authenticates.
     func connect(to endpoint: EtcdStoreConfiguration.Endpoint) async throws(GRPCStatus) {
@@ -47,8 +48,8 @@ final class ClusterConnection: Sendable {
         await old?.close()
     }
 
-    /// Gives the connection up: nobody finds it any more. The caller closes it, and calls under way end with
-    /// `Unavailable`.
+    /// Detaches and returns the client so that no new call uses it. The caller closes it, which fails in-flight calls
+    /// with `Unavailable`.
     func release(_ problem: String) -> GRPCClient? {
         state.withLock { state in
             state.problem = problem
@@ -68,7 +69,7 @@ final class ClusterConnection: Sendable {
             answer = try await Self.call(
                 client, "/etcdserverpb.Auth/Authenticate", request, metadata: [], timeout: configuration.writeDeadline)
         } catch {
-            // The cluster does not ask who calls; as etcdctl, go on without a token.
+            // Authentication is disabled on the cluster. Continue without a token, as etcdctl does.
             if error.code == .failedPrecondition { return forgetToken() }
             throw error
         }
@@ -77,13 +78,13 @@ final class ClusterConnection: Sendable {
 
     // MARK: Tokens
 
-    /// Whether a call was refused for its token, and there can be another.
+    /// Whether a call was rejected because of its token, and there are credentials to get a new one.
     func wantsAnotherToken(_ status: GRPCStatus) -> Bool {
         configuration.credentials != nil && FollowerCore.isAboutAuthentication(status)
     }
 
-    /// Authenticates again in the place of a token that is not taken any more. All calls lose it at once, and a member
-    /// takes its time over each password: they share one answer.
+    /// Authenticates again to replace a rejected token. Concurrent callers share one request, because all calls lose
+    /// the token together and etcd checks passwords slowly.
     func renewToken(refused: String?) async throws(GRPCStatus) {
         let renewal = try state.withLock { state throws(GRPCStatus) -> Task<Result<Void, GRPCStatus>, Never>? in
             guard state.token == nil || state.token == refused else { return nil }
@@ -107,14 +108,16 @@ final class ClusterConnection: Sendable {
 
     // MARK: Calls
 
-    /// Fields of a call. With `hasleader` a member without one refuses at once instead of staying silent.
+    /// Returns the metadata for a call. With `hasleader`, a member that has no leader fails the call immediately
+    /// instead of hanging.
     private static func metadata(_ token: String?, needsLeader: Bool = true) -> [(String, String)] {
         (needsLeader ? [("hasleader", "true")] : []) + (token.map { [("token", $0)] } ?? [])
     }
 
-    /// Makes a call; once more, with another token, when its own is not taken any more: then nothing was done yet.
+    /// Makes a unary call. If the token is rejected, retries once with a new one, which is safe because the call was
+    /// not executed.
     ///
-    /// - Parameter needsLeader: false for what a member may answer alone.
+    /// - Parameter needsLeader: False for calls that a member can serve without a quorum.
     func call<Request: Message & Sendable, Answer: Message & Sendable>(
         _ path: String, _ request: Request, timeout: Duration, needsLeader: Bool = true
     ) async throws(GRPCStatus) -> Answer {
@@ -131,7 +134,7 @@ final class ClusterConnection: Sendable {
         }
     }
 
-    /// Opens a call with messages both ways.
+    /// Opens a bidirectional stream.
     func stream(_ path: String) throws(GRPCStatus) -> AuthorizedStream {
         let (client, token) = try access()
         return AuthorizedStream(call: client.stream(path, metadata: Self.metadata(token)), token: token)
@@ -168,7 +171,7 @@ final class ClusterConnection: Sendable {
     }
 }
 
-/// A call with messages both ways, and the token that it was opened with: it has that one to its end.
+/// A bidirectional stream and the token that it was opened with. A stream's token cannot be changed.
 struct AuthorizedStream: Sendable {
     let call: GRPCClientStream
     let token: String?

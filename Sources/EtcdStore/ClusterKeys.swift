@@ -1,19 +1,19 @@
 import RegistryStore
 
-/// Which keys of the cluster are followed, and as what they stand in the registry: as the keys they are in the default
-/// namespace, but for those that are another namespace's place.
+/// Maps between the etcd cluster's keys and the registry's namespaces and keys.
 ///
-/// Some namespaces have fixed places. All others have theirs below one prefix, `<prefix><tenant>/<kind>/<key>`, whoever
-/// writes there first: the tenant's name is percent-encoded as one path part.
+/// A mirrored key belongs unchanged to the default namespace, unless it is in a range assigned to another namespace (a
+/// `MirrorPlace`). Some namespaces have fixed ranges. All others use `<prefix><tenant>/<kind>/<key>`, which exists as
+/// soon as it is written. The tenant's name is percent-encoded as one path component.
 struct ClusterKeys: Sendable {
     let range: KeyRange
-    /// The fixed ones.
+    /// The namespaces with fixed ranges.
     let places: [MirrorPlace]
-    /// What the places of all other namespaces begin with; nil when there are none.
+    /// The key prefix for all other namespaces, or nil if they are not stored.
     let tenants: [UInt8]?
 
     private static let slash = UInt8(ascii: "/")
-    /// What kinds are called there.
+    /// The `<kind>` path component of each namespace kind.
     private static let kinds: [(kind: Namespace.Kind, name: [UInt8])] = [
         (.registrations, Array("keys".utf8)), (.directories, Array("directories".utf8)),
         (.definitions, Array("definitions".utf8)), (.consul, Array("consul".utf8)),
@@ -31,8 +31,8 @@ struct ClusterKeys: Sendable {
             range: KeyRange(prefix: configuration.prefix), places: configuration.places, tenants: configuration.tenants)
     }
 
-    /// Namespaces in the order in which batches tell of them: the default one, those with fixed places, then of each
-    /// tenant its keys before all else.
+    /// Returns namespaces in the order in which a batch lists them: the default namespace, those with fixed ranges, the
+    /// tenants' registrations, and then the rest.
     func ordered(_ namespaces: Set<Namespace>) -> [Namespace] {
         var ordered: [Namespace] = []
         func add(_ namespace: Namespace) {
@@ -43,8 +43,8 @@ struct ClusterKeys: Sendable {
         return ordered + others.filter { $0.kind == .registrations } + others.filter { $0.kind != .registrations }
     }
 
-    /// Where the keys of a namespace lie in the cluster; empty when there is no place for them, and for the default
-    /// one.
+    /// Returns where the cluster stores a namespace's keys. Empty for the default namespace and for those that cannot
+    /// be stored.
     private func places(of namespace: Namespace) -> [MirrorPlace] {
         let fixed = places.filter { $0.namespace == namespace }
         guard fixed.isEmpty, namespace != .default, let tenants,
@@ -54,20 +54,20 @@ struct ClusterKeys: Sendable {
         return [MirrorPlace(namespace: namespace, prefix: [], storePrefix: start)]
     }
 
-    /// The place that a key of the cluster lies in, of those that are not fixed.
+    /// Returns the tenant range that contains a cluster key, if any.
     private func tenantPlace(of key: [UInt8]) -> MirrorPlace? {
         guard let tenants, key.starts(with: tenants) else { return nil }
         let parts = key[tenants.count...].split(separator: Self.slash, maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, !parts[2].isEmpty,
             let kind = Self.kinds.first(where: { $0.name.elementsEqual(parts[1]) })?.kind
         else { return nil }
-        // What nobody here would write is no place: two keys there are never one here.
+        // Accept only names that regdns would write itself, so that two cluster keys never map to one registry key.
         let namespace = Namespace(KeyLayout.decode(parts[0]), kind)
         guard (try? namespace.checkName()) != nil else { return nil }
         return places(of: namespace).first { key.starts(with: $0.storePrefix) }
     }
 
-    /// What a followed key is here.
+    /// Returns the registry namespace and key for a cluster key.
     func here(_ key: [UInt8]) -> (namespace: Namespace, key: [UInt8]) {
         guard let place = places.first(where: { key.starts(with: $0.storePrefix) }) ?? tenantPlace(of: key) else {
             return (.default, key)
@@ -75,7 +75,7 @@ struct ClusterKeys: Sendable {
         return (place.namespace, place.prefix + key.dropFirst(place.storePrefix.count))
     }
 
-    /// The cluster's key for one of a namespace here; nil when it has no place in the part that is followed.
+    /// Returns the cluster key for a registry key, or nil if it does not map into the mirrored range.
     func there(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8]? {
         guard namespace == .default else {
             return places(of: namespace).first { key.starts(with: $0.prefix) }
@@ -84,13 +84,13 @@ struct ClusterKeys: Sendable {
         return range.contains(key) && here(key).namespace == .default ? key : nil
     }
 
-    /// Whether a namespace has a place in the cluster.
+    /// Whether the cluster can store a namespace.
     func keeps(_ namespace: Namespace) -> Bool { namespace == .default || !places(of: namespace).isEmpty }
 
-    /// The cluster's key of an entry of the copy.
+    /// Returns the cluster key of a registry entry.
     func there(_ entry: Entry) -> [UInt8] { there(entry.namespace, entry.key) ?? entry.key }
 
-    /// The cluster's ranges that hold the keys of a range here and no others of the part that is followed.
+    /// Returns the cluster ranges that contain the keys of a registry range and no other mirrored keys.
     func there(_ namespace: Namespace, _ wanted: KeyRange) -> [KeyRange] {
         guard namespace == .default else {
             return places(of: namespace).compactMap { place in
@@ -108,7 +108,7 @@ struct ClusterKeys: Sendable {
         }
     }
 
-    /// Whether the copy has a key in one of the cluster's ranges.
+    /// Whether the registry has any key in the cluster range `span`.
     func hasEntries(in span: KeyRange, of registry: Registry) -> Bool {
         func has(_ namespace: Namespace, _ span: KeyRange) -> Bool {
             !registry.range(namespace: namespace, lower: span.lower, upper: span.upper, limit: 1).entries.isEmpty

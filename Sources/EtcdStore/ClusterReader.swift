@@ -2,19 +2,19 @@ import EtcdMessages
 import FoundationEssentials
 package import GRPC
 
-/// Reads a cluster past any copy, for what a node must know before it follows one.
+/// Reads keys directly from the etcd cluster, for settings that a node needs before it starts mirroring.
 package enum ClusterReader {
-    /// For connecting, for the password and for the answer, each.
+    /// The timeout for each step: connecting, authenticating and reading.
     private static let patience: Duration = .seconds(2)
-    /// More members are not asked: one that answers will do.
+    /// The maximum number of members to query. One response is enough.
     private static let membersMax = 9
 
     private static let pause: Duration = .milliseconds(200)
 
-    /// The value of a key; nil when there is none. A cluster that refuses connections may be starting together with
-    /// this node, and is asked for 2 s.
+    /// Returns a key's value, or nil if it does not exist. Retries for 2 seconds if connections are refused, because
+    /// the cluster may be starting along with this node.
     ///
-    /// - Throws: why no member answered.
+    /// - Throws: The last error if no member responded.
     package static func value(
         of key: [UInt8], in configuration: EtcdStoreConfiguration
     ) async throws(GRPCStatus) -> [UInt8]? {
@@ -40,8 +40,8 @@ package enum ClusterReader {
         return try answer.get()
     }
 
-    /// Asks all members at once and gives the first answer, else the last failure. One that is away costs no time: a
-    /// connection that is being made cannot be called off, and is not waited for.
+    /// Queries all members concurrently and returns the first success, or else the last failure. It does not wait for
+    /// unreachable members, whose connection attempts cannot be cancelled.
     static func first<Value: Sendable>(
         of members: [@Sendable () async -> Result<Value, GRPCStatus>]
     ) async -> Result<Value, GRPCStatus> {

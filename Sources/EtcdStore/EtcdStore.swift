@@ -3,10 +3,11 @@ package import Logging
 package import RegistryStore
 import Synchronization
 
-/// An etcd cluster as the store: this node's registry is the copy of its keys below one prefix, and writes go to it.
+/// Uses an etcd cluster as the store. This node's registry mirrors the cluster's keys under one prefix, and writes go
+/// to the cluster.
 ///
-/// The follower keeps the copy as it is in the cluster, through losses of members and of the whole cluster: names go on
-/// being answered from the last state. Leases are the cluster's; nothing runs out here.
+/// The follower keeps the mirror in sync across member failures. If the whole cluster is down, names still resolve from
+/// the last known state. Leases belong to the cluster and never expire locally.
 package final class EtcdStore: Sendable {
     package let counters = StoreCounters()
     private let registry: Registry
@@ -21,7 +22,7 @@ package final class EtcdStore: Sendable {
     private let keys: ClusterKeys
     private let passesCallsOn: Bool
 
-    /// - Parameter registry: made with `isMirror`; only this store changes it.
+    /// - Parameter registry: A registry created with `isMirror`. Only this store may modify it.
     package init(
         _ configuration: EtcdStoreConfiguration, registry: Registry, clock: RegistryClock = .system, logger: Logger
     ) {
@@ -46,18 +47,18 @@ package final class EtcdStore: Sendable {
         passesCallsOn = configuration.passesCallsOn
     }
 
-    /// etcd's v3 services as the cluster answers them, for an etcd port. They are served while `run` is under way.
+    /// The v3 methods for the etcd port, proxied to the cluster. They work only while `run` is running.
     package var proxyRoutes: GRPCRoutes {
         ClusterProxy(link: link, write: ProxiedWrite(keys: keys, registry: registry), counters: counters) {
             await self.show($0)
         }.routes
     }
 
-    /// How long an answer to who wrote past this node waits for its copy.
+    /// How long the response to a proxied write waits for the mirror to catch up.
     private static let showMilliseconds: Int64 = 1_000
 
     private func show(_ revision: Int64) async {
-        // Nothing comes while the cluster is not followed.
+        // The mirror cannot advance while it is out of sync.
         guard follower.currentFacts.staleSince == nil else { return }
         if await !waitForRevision(revision, milliseconds: Self.showMilliseconds) { counters.lateWrites.count() }
     }
@@ -72,7 +73,7 @@ package final class EtcdStore: Sendable {
         }
     }
 
-    // MARK: How it is
+    // MARK: Status
 
     package var isOverLimit: Bool {
         counters.overLimit.load(ordering: .relaxed) > 0 || counters.refusedKeys.load(ordering: .relaxed) > 0 && isFull

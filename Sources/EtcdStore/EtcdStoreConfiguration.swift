@@ -3,13 +3,13 @@ package import GRPC
 package import NIOCore
 package import RegistryStore
 
-/// Where the cluster is, which of its keys are followed, and as whom.
+/// The etcd cluster's endpoints and credentials, and the keys to mirror.
 package struct EtcdStoreConfiguration: Sendable {
     /// A member's client address.
     package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
         package var host: String
         package var port: Int
-        /// Whether it speaks TLS.
+        /// Whether the endpoint uses TLS.
         package var isSecure: Bool
 
         package init(host: String, port: Int, isSecure: Bool = false) {
@@ -21,39 +21,39 @@ package struct EtcdStoreConfiguration: Sendable {
         package var description: String { HostPort.text(host, port) }
     }
 
-    /// At least one; tried in an order chosen at random.
+    /// The endpoints, which are tried in random order. Must not be empty.
     package var endpoints: [Endpoint]
-    /// The keys that are followed and written begin so, as `/skydns/`; empty for all keys there are.
+    /// The prefix of the keys to mirror and write, such as `/skydns/`. Empty for all keys.
     package var prefix: [UInt8]
-    /// Where keys of other namespaces lie among those that are followed; none lies within another.
+    /// The ranges under `prefix` that belong to other namespaces. They must not overlap.
     package var places: [MirrorPlace] = []
-    /// What the keys of all other tenants than the default one begin with, as `/skydns/_regdns/tenants/`; nil when
-    /// those are not followed, and refused.
+    /// The key prefix for non-default tenants, such as `/skydns/_regdns/tenants/`. If nil, their keys are not mirrored
+    /// and their writes are rejected.
     package var tenants: [UInt8]?
     /// Whether `proxyRoutes` are used.
     package var passesCallsOn = true
-    /// The most keys, and bytes of keys and values, that are read; more are left where they are, and the cluster is not
-    /// followed.
+    /// The maximum number of keys to mirror. `bytesMax` limits the size of their keys and values. A cluster that
+    /// exceeds either limit is not mirrored.
     package var keysMax = Int.max
     package var bytesMax = Int.max
-    /// Nil when the cluster does not ask who calls.
+    /// Nil if the cluster does not require authentication.
     package var credentials: Credentials?
     package var timings = FollowerTimings()
-    /// Of each write; above it nothing is known of its outcome.
+    /// The timeout of each write. After a timeout, the write's outcome is unknown.
     package var writeDeadline: Duration = .seconds(3)
-    /// Above every TTL of an answer while the cluster cannot be followed, in seconds.
+    /// The maximum DNS TTL, in seconds, while the mirror is out of sync.
     package var staleAnswerSeconds: UInt32 = 30
-    /// How connections are made, apart from TLS.
+    /// The gRPC client settings, except for TLS.
     package var client: GRPCClientConfiguration
-    /// Puts TLS in front of a connection to the host; called on the connection's event loop.
+    /// Adds TLS to a connection to `host`. Called on the connection's event loop.
     package var secure: @Sendable (any Channel, _ host: String) throws -> Void = { _, _ in throw NoTLS() }
 
     private struct NoTLS: Error, CustomStringConvertible {
         var description: String { "TLS is not configured" }
     }
 
-    /// Where tenants have their keys below the path prefix: below a label that v2 hides, and that is no name of a
-    /// domain that SkyDNS or CoreDNS answers for.
+    /// Returns the tenants' key prefix. It is under `_regdns`, which v2 listings hide and which is not part of any
+    /// domain that SkyDNS or CoreDNS serves.
     package static func tenants(below prefix: [UInt8]) -> [UInt8] { prefix + Array("_regdns/tenants/".utf8) }
 
     package struct Credentials: Sendable {
@@ -71,12 +71,12 @@ package struct EtcdStoreConfiguration: Sendable {
         self.prefix = prefix
         self.credentials = credentials
         client = GRPCClientConfiguration()
-        // A page of a list; longer ones are asked for again with half as many keys.
+        // This limits one page of a list. A larger page is requested again with half as many keys.
         client.messageBytesMax = 64 << 20
         client.callsMax = 10_000
     }
 
-    /// How a connection to a member is made.
+    /// Returns the client configuration for an endpoint, with TLS if it needs it.
     func client(for endpoint: Endpoint) -> GRPCClientConfiguration {
         guard endpoint.isSecure else { return client }
         var client = client

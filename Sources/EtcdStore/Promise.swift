@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A value that one task waits for and another brings.
+/// A one-shot value that one task awaits and another provides.
 final class Promise<Value: Sendable>: Sendable {
     private struct State {
         var value: Value?
@@ -9,7 +9,7 @@ final class Promise<Value: Sendable>: Sendable {
 
     private let state = Mutex(State())
 
-    /// Brings the value; the first one counts.
+    /// Sets the value. Later calls are ignored.
     func fulfil(_ value: Value) {
         let waiter = state.withLock { state in
             guard state.value == nil else { return nil as CheckedContinuation<Value, Never>? }
@@ -19,7 +19,7 @@ final class Promise<Value: Sendable>: Sendable {
         waiter?.resume(returning: value)
     }
 
-    /// Waits for the value; one task only.
+    /// Waits for the value. Only one task may wait.
     func wait() async -> Value {
         await withCheckedContinuation { continuation in
             let value = state.withLock { state in

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// What the store has done since the start.
+/// The store's counters since startup.
 package final class StoreCounters: Sendable {
     let connects = Atomic<Int>(0)
     let losses = Atomic<Int>(0)
@@ -24,7 +24,7 @@ package final class StoreCounters: Sendable {
     let proxyConnects = Atomic<Int>(0)
     let unsentRequests = Atomic<Int>(0)
 
-    /// By name, for metrics.
+    /// The counters with their metric names and help texts.
     package var values: [(name: String, value: Int, help: String)] {
         func read(_ counter: borrowing Atomic<Int>) -> Int { counter.load(ordering: .relaxed) }
         return [

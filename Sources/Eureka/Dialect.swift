@@ -1,19 +1,19 @@
 import HTTPServer
 
-/// Whose place a route takes. The instances are the same, and clients expect different words and statuses.
+/// The server that a route imitates. The instances are the same, but clients expect different formats and status codes.
 enum Dialect: Sendable {
-    /// `/api/eureka/{token}/v2`, as Amalgam8's registry.
+    /// Amalgam8's registry, at `/api/eureka/{token}/v2`.
     case amalgam8
-    /// `/eureka` and `/eureka/v2`, as Netflix's server.
+    /// Netflix's server, at `/eureka` and `/eureka/v2`.
     case netflix
 
-    /// Whether who asks gets XML.
+    /// Whether to respond with XML for this `Accept` header.
     func writesXML(accept: String?) -> Bool {
         let accept = accept?.lowercased() ?? ""
         if accept.contains("json") { return false }
         return self == .netflix || accept.contains("xml")
     }
 
-    /// The name of an application as it is shown.
+    /// Returns an application's name as responses show it.
     func shown(app: String) -> String { self == .netflix ? app.uppercased() : app }
 }

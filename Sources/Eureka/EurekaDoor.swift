@@ -1,7 +1,7 @@
 package import HTTPServer
 package import RegistryStore
 
-/// Eureka's API over the store, in two dialects: as Netflix's server (`/eureka`, `/eureka/v2`) and as Amalgam8's
+/// The Eureka API on top of the store, in two dialects: Netflix's server (`/eureka`, `/eureka/v2`) and Amalgam8's
 /// registry (`/api/eureka/{token}/v2`).
 package struct EurekaDoor: Sendable {
     private let registry: Registry
@@ -10,8 +10,8 @@ package struct EurekaDoor: Sendable {
     private let manners: any DoorManners
 
     /// - Parameters:
-    ///   - writer: takes what clients write: the registry, or the external store that it is the copy of.
-    ///   - manners: those of Amalgam8's own routes.
+    ///   - writer: Applies writes: the registry, or the external store that it mirrors.
+    ///   - manners: The dialect of the Amalgam8 API.
     package init(
         registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, manners: any DoorManners,
         clock: RegistryClock = .system
@@ -25,12 +25,12 @@ package struct EurekaDoor: Sendable {
     /// The metrics of the change log behind `apps/delta`.
     package func metrics() -> [MetricFamily] { lists.deltaLog.metrics() }
 
-    /// Where the routes of a dialect begin.
+    /// The path prefix of a dialect's routes.
     private struct Mount {
         let prefix: String
         let dialect: Dialect
         let manners: any DoorManners
-        /// Parameters of the prefix.
+        /// The number of path parameters in the prefix.
         var skipped = 0
     }
 
@@ -44,7 +44,7 @@ package struct EurekaDoor: Sendable {
             Mount(
                 prefix: "/api/eureka/{token}/v2", dialect: .amalgam8,
                 manners: TokenPathManners(base: manners, hasToken: true), skipped: 1),
-            // An empty token is none.
+            // An empty token segment means no token.
             Mount(
                 prefix: "/api/eureka//v2", dialect: .amalgam8,
                 manners: TokenPathManners(base: manners, hasToken: false)),
@@ -146,7 +146,7 @@ package struct EurekaDoor: Sendable {
         return answer
     }
 
-    /// Looks through all applications for an instance.
+    /// Searches all applications for an instance ID.
     private func find(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
         let id = request.name
         for entry in registry.instances(namespace: request.namespace) {

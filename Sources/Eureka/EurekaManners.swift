@@ -1,6 +1,7 @@
 import HTTPServer
 
-/// How Amalgam8's Eureka routes speak: as all of its routes do, but for the place of the token.
+/// The HTTP conventions of Amalgam8's Eureka routes. They match its other routes, except that the token may be in the
+/// path.
 struct TokenPathManners: DoorManners {
     let base: any DoorManners
     /// Whether the first parameter of the path is the token.
@@ -17,11 +18,11 @@ struct TokenPathManners: DoorManners {
     func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) { base.complete(&answer, to: call) }
 }
 
-/// How Netflix's routes speak.
+/// The HTTP conventions of Netflix's routes.
 struct NetflixManners: DoorManners {
     let base: any DoorManners
 
-    /// Eureka's clients have a user and a password in the server's URL.
+    /// Eureka clients use Basic authentication, with the credentials in the server's URL.
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
         let basic = Credentials.basic(in: call.headers)
         return basic == .malformed ? base.credentials(of: call, parameters) : basic
@@ -40,7 +41,8 @@ struct NetflixManners: DoorManners {
             detail: "Content-Type: expected application/json or application/xml")
     }
 
-    /// A line of text. None for 404: Spring's client would read it as an instance, fail, and not register again.
+    /// Responds with one line of text, but with no body for 404: Spring's client would parse it as an instance, fail,
+    /// and never register again.
     func answer(to error: APIError) -> HTTPAnswer {
         var answer = base.answer(to: error)
         answer.headers[.contentType] = "text/plain; charset=utf-8"

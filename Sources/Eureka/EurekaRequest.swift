@@ -1,11 +1,11 @@
 import HTTPServer
 import RegistryStore
 
-/// A request in Eureka's terms.
+/// A Eureka API request.
 struct EurekaRequest: Sendable {
     let dialect: Dialect
     private let invocation: Invocation
-    /// How many parameters of the path come before those that Eureka has.
+    /// The number of path parameters that belong to the mount prefix.
     private let skipped: Int
 
     init(_ invocation: Invocation, _ dialect: Dialect, skipping skipped: Int) {
@@ -16,9 +16,9 @@ struct EurekaRequest: Sendable {
 
     var namespace: Namespace { invocation.namespace }
     var body: [UInt8] { invocation.call.body }
-    /// The application, or what else the path names first.
+    /// The first path parameter: an application, a VIP address or an instance ID.
     var name: String { invocation.parameters[skipped] }
-    /// The instance.
+    /// The instance ID, which follows the application in the path.
     var id: String { invocation.parameters[skipped + 1] }
 
     var writer: DocumentWriter {
@@ -32,12 +32,12 @@ struct EurekaRequest: Sendable {
         return items
     }
 
-    /// The first value of a name; nil when there is none, or an empty one.
+    /// Returns the first value of a query parameter; nil if it is missing or empty.
     func query(_ name: String) throws(APIError) -> String? {
         try query().first { $0.name == name }.flatMap { $0.value.isEmpty ? nil : $0.value }
     }
 
-    /// When the client says that it changed something last, in Unix milliseconds; nil for Amalgam8, which ignores it.
+    /// Returns the client's `lastDirtyTimestamp` in Unix milliseconds; nil in Amalgam8's dialect, which ignores it.
     func lastDirty() throws(APIError) -> Int64? {
         guard dialect == .netflix, let text = try query("lastDirtyTimestamp") else { return nil }
         guard let time = Int64(text) else {

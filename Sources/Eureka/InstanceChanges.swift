@@ -2,41 +2,41 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What clients change, and how the instances are found that they name.
+/// Finds instances by their Eureka names and applies client writes.
 struct InstanceChanges: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     let leases: LeasePolicy
 
-    /// How often a change is made anew when somebody else was quicker.
+    /// The maximum number of attempts when a write conflicts with a concurrent one.
     private static let triesMax = 8
 
     static func unknown(_ status: HTTPStatus) -> APIError {
         APIError(status, "Instance not found", detail: APIError.nobody)
     }
 
-    /// What a dialect says of a lease that is gone.
+    /// Returns the dialect's error for a missing or expired instance.
     private static func gone(_ request: EurekaRequest) -> APIError {
         unknown(request.dialect == .netflix ? .notFound : .gone)
     }
 
-    /// What a catalog has is no matter of clients, as in Amalgam8's registry.
+    /// Throws for an instance from a source. As in Amalgam8's registry, clients cannot change those.
     private static func checkIsOurs(_ view: EurekaView, _ refusal: APIError) throws(APIError) {
         if let origin = view.entry.catalogOrigin { throw refusal.with(detail: APIError.kept(by: origin)) }
     }
 
     // MARK: Finding
 
-    /// The services that an application's name stands for: with Netflix, in any letter case.
+    /// Returns the services that match the application name, case-insensitively in Netflix's dialect.
     func services(_ request: EurekaRequest) -> [String] {
         guard request.dialect == .netflix else { return [request.name] }
         return registry.serviceNames(namespace: request.namespace, inAnyCaseOf: request.name)
     }
 
-    /// The instance that a path names. What other doors have registered has ids without the application before them;
-    /// Amalgam8's dialect does not reach those.
+    /// Finds the instance in the request path. Instances from other APIs have IDs without the application prefix and
+    /// are found only in Netflix's dialect.
     ///
-    /// - Parameter id: nil: that of the path.
+    /// - Parameter id: The instance ID; nil uses the one in the path.
     func find(_ request: EurekaRequest, id: String? = nil) -> EurekaView? {
         let id = id ?? request.id
         func view(_ full: String, of service: String) -> EurekaView? {
@@ -53,7 +53,7 @@ struct InstanceChanges: Sendable {
         return nil
     }
 
-    /// The same, also when another node has registered it a moment ago.
+    /// Like `find`, but also finds an instance that another node has just registered.
     func seek(_ request: EurekaRequest, failing message: String) async throws(APIError) -> EurekaView? {
         let revision = registry.revision
         if let found = find(request) { return found }
@@ -63,9 +63,8 @@ struct InstanceChanges: Sendable {
         return registry.revision == revision ? nil : find(request)
     }
 
-    /// The service that an application has to join: one in lower case that others have registered under its name. It
-    /// has that name in the DNS for itself, so that the application would not be answered beside it. Nil when there is
-    /// none, or the application is it.
+    /// Returns the existing lowercase service that an application must join, if there is one. That service owns the DNS
+    /// name, so an application whose name differs only in case would not resolve.
     private func serviceToJoin(_ app: String, _ request: EurekaRequest) -> String? {
         let service = app.lowercased()
         let isThere =
@@ -81,7 +80,7 @@ struct InstanceChanges: Sendable {
         let length = leases.milliseconds(askedSeconds: instance.leaseSeconds)
         guard request.dialect == .netflix else {
             let registration = instance.registration
-            // An instance that was taken out of service on purpose does not run out.
+            // The lease of an instance that is out of service is suspended.
             let lease = Self.lease(length, isSuspended: instance.status.uppercased() == Self.outOfService)
             let key = registry.layout.primaryKey(service: instance.app, id: registration.instance?.id ?? "")
             return try await apply(
@@ -89,14 +88,14 @@ struct InstanceChanges: Sendable {
                 failing: EurekaInstance.failed.message)
         }
         try await change(request, failing: EurekaInstance.failed.message) {
-            // Instances of other doors are not replaced: their clients would register them again.
+            // Do not replace instances from other APIs: their clients would register them again.
             find(request, id: instance.instanceID).flatMap {
                 $0.entry.instance?.origin == EurekaInstance.origin ? $0 : nil
             }
         } by: { known in
             var instance = instance
             if let service = serviceToJoin(instance.app, request) { instance.app = service }
-            // What somebody has set stays until it is taken away.
+            // A status override survives re-registration.
             if let known = known?.entry.instance {
                 instance.override(by: InstanceFields(of: known).text(.overriddenStatus))
             }
@@ -112,7 +111,7 @@ struct InstanceChanges: Sendable {
         }
         let instance = view.entry.instance
         if request.dialect == .netflix, instance?.origin == EurekaInstance.origin {
-            // The client is to register again: to say what its status is when that was taken away, or to join a
+            // Make the client register again, to report its status after an override was removed or to join a lowercase
             // service.
             if instance?.status == "UNKNOWN" || serviceToJoin(view.service, request) != nil { throw Self.gone(request) }
         }
@@ -123,7 +122,7 @@ struct InstanceChanges: Sendable {
         } catch {
             throw APIError(error, failing: failure)
         }
-        // The client has changed something since it registered, which is not known here.
+        // The client has changes that this server does not know, so it must register again.
         if let lastDirty, let instance, let known = InstanceFields(of: instance).number(.lastDirty), lastDirty > known {
             throw Self.gone(request)
         }
@@ -153,7 +152,7 @@ struct InstanceChanges: Sendable {
         if request.dialect == .netflix { try Self.check(status: value) }
         let lastDirty = try request.lastDirty()
         try await edit(request) { instance, fields in
-            // Netflix takes a status that is there already for no override.
+            // As in Netflix's server, setting the current status creates no override.
             if request.dialect == .netflix, instance.status == value { return instance }
             fields[.overriddenStatus] = value == "UNKNOWN" ? nil : .string(value)
             fields.noteChange(lastDirty)
@@ -169,8 +168,8 @@ struct InstanceChanges: Sendable {
             guard fields[.overriddenStatus] != nil else { return instance }
             fields[.overriddenStatus] = nil
             fields.noteChange(lastDirty)
-            // The next renewal of a client of Eureka is refused, so that it registers again with its own status. Others
-            // would not notice.
+            // UNKNOWN fails a Eureka client's next renewal, so it registers again with its own status. Other clients
+            // would not do that, so they get UP.
             return instance.replacing(status: value ?? (instance.origin == EurekaInstance.origin ? "UNKNOWN" : "UP"))
         }
     }
@@ -182,7 +181,7 @@ struct InstanceChanges: Sendable {
             detail: "value: \"\(status)\" is not one of \(EurekaInstance.statuses.joined(separator: ", "))")
     }
 
-    /// Adds what the query says to the metadata.
+    /// Merges the query parameters into the metadata.
     func setMetadata(_ request: EurekaRequest) async throws(APIError) {
         let items = try request.query()
         try await edit(request) { instance, fields in
@@ -206,7 +205,7 @@ struct InstanceChanges: Sendable {
 
     // MARK: Writing
 
-    /// Changes the attributes of an instance that is there, and renews its lease.
+    /// Changes the attributes of an existing instance and renews its lease.
     private func edit(
         _ request: EurekaRequest, _ body: (InstanceAttributes, inout InstanceFields) -> InstanceAttributes
     ) async throws(APIError) {
@@ -228,15 +227,16 @@ struct InstanceChanges: Sendable {
         }
     }
 
-    /// The lease that an instance goes on with, from the start.
+    /// Returns the restarted lease for a changed instance.
     private func lease(of entry: Entry, _ instance: InstanceAttributes, _ dialect: Dialect) -> LeaseRequest {
         let known = registry.leaseInfo(of: entry)
-        // An etcd cluster as the store has no leases that rest, so that theirs are gone. Others never had one.
+        // The etcd store cannot suspend leases, so a Eureka instance may have lost its lease. Other instances without
+        // one never had one.
         guard known != nil || instance.origin == EurekaInstance.origin else { return .keep }
         let length =
             known?.lengthMilliseconds
             ?? leases.milliseconds(askedSeconds: EurekaInstance.defaultLeaseSeconds)
-        // Amalgam8 lets the lease of what is out of service rest; Netflix leaves it as it is.
+        // Amalgam8 suspends the lease of an out-of-service instance. Netflix leaves it unchanged.
         let isOut = instance.status.uppercased() == Self.outOfService
         return Self.lease(length, isSuspended: isOut && (dialect == .amalgam8 || known?.isSuspended ?? true))
     }
@@ -245,7 +245,7 @@ struct InstanceChanges: Sendable {
         isSuspended ? .suspended(milliseconds: milliseconds) : .own(milliseconds: milliseconds)
     }
 
-    /// Writes what `body` makes of an instance as it is, or of none; again when somebody else was quicker.
+    /// Passes the current instance, or nil, to `body` and writes the result. Retries on a conflict.
     private func change(
         _ request: EurekaRequest, failing message: String, _ find: () -> EurekaView?,
         by body: (EurekaView?) throws(APIError) -> (Registration, LeaseRequest)

@@ -5,7 +5,7 @@ import NIOCore
 enum CallFields {
     static let contentType = "application/grpc"
 
-    /// The head of an ordinary answer, and the trailers of an ordinary end: the same for every call.
+    /// The pre-encoded response headers and trailers that successful calls share.
     static let responseHead = FieldBlock([(":status", "200"), ("content-type", contentType)])
     static let okTrailers = FieldBlock([("grpc-status", "0"), ("grpc-message", "")])
 
@@ -22,15 +22,15 @@ enum CallFields {
         [("grpc-status", String(status.code.rawValue)), ("grpc-message", StatusText.encode(status.message))]
     }
 
-    /// An answer that is only an end.
+    /// Returns the headers of a Trailers-Only response.
     ///
-    /// - Parameter http: 200 for everything but what is no gRPC call at all.
+    /// - Parameter http: The HTTP status. It is 200 unless the request is not a gRPC call.
     static func trailersOnly(_ status: GRPCStatus, contentType: String, http: Int = 200) -> FieldBlock {
         FieldBlock([(":status", String(http)), ("content-type", contentType)] + end(status))
     }
 
-    /// The content type to answer with; nil when the request's is not gRPC's. `application/grpc`, `…+proto`, `…;x=y`,
-    /// which grpc-go answers with `…+x=y`.
+    /// Returns the content type for the response, or nil if the request's content type is not gRPC. Accepts
+    /// `application/grpc`, `…+proto` and `…;x=y`; as in grpc-go, the last becomes `…+x=y`.
     static func answerType(to requestType: String?) -> String? {
         guard let requestType, requestType.hasPrefix(contentType) else { return nil }
         let rest = requestType.utf8.dropFirst(contentType.utf8.count)
@@ -41,27 +41,28 @@ enum CallFields {
     }
 }
 
-/// `grpc-timeout`: up to eight digits and a unit.
+/// Parses and formats the `grpc-timeout` header: up to eight digits and a unit.
 enum CallTimeout {
     private static let units: [UInt8: Int64] = [
         UInt8(ascii: "H"): 3_600_000_000_000, UInt8(ascii: "M"): 60_000_000_000, UInt8(ascii: "S"): 1_000_000_000,
         UInt8(ascii: "m"): 1_000_000, UInt8(ascii: "u"): 1000, UInt8(ascii: "n"): 1,
     ]
 
-    /// The time a caller gives; nil when the text is no timeout. As grpc-go, it takes a sign: such a time is over.
+    /// Returns the timeout, or nil if the text is malformed. As in grpc-go, a sign is accepted, and a negative timeout
+    /// has already expired.
     static func parse(_ text: String) -> TimeAmount? {
         guard (2...9).contains(text.utf8.count), let unit = text.utf8.last.flatMap({ units[$0] }),
             let number = Int64(text.utf8.dropLast().reduce(into: "") { $0.unicodeScalars.append(UnicodeScalar($1)) })
         else { return nil }
-        // Eight digits of hours are 11,000 years, more than nanoseconds in 64 bits can say.
+        // Eight digits of hours are 11,000 years, which overflows 64-bit nanoseconds.
         let (product, overflow) = number.multipliedReportingOverflow(by: unit)
         return .nanoseconds(overflow ? Self.longest : min(product, Self.longest))
     }
 
-    /// A hundred years; a deadline is this plus the clock, which must not overflow.
+    /// 100 years in nanoseconds. The cap prevents overflow when the timeout is added to the clock.
     private static let longest: Int64 = 3_155_760_000_000_000_000
 
-    /// The shortest text that is not shorter than the time.
+    /// Formats a timeout, rounding up.
     static func text(_ time: Duration) -> String {
         let (seconds, attoseconds) = time.components
         guard seconds >= 0, attoseconds >= 0 else { return "0n" }
@@ -72,14 +73,15 @@ enum CallTimeout {
     }
 }
 
-/// `grpc-message`: UTF-8 with everything but printable ASCII, and the percent sign, percent-encoded.
+/// Encodes and decodes the `grpc-message` header: UTF-8 in which `%` and all bytes outside printable ASCII are
+/// percent-encoded.
 enum StatusText {
     static func encode(_ text: String) -> String {
         guard text.utf8.contains(where: { !isPlain($0) }) else { return text }
         return String(decoding: PercentText.encode(text.utf8, where: isPlain), as: UTF8.self)
     }
 
-    /// Takes what is no encoding for what it is, as the protocol demands.
+    /// Decodes a message. Invalid escapes are left as they are, as the protocol requires.
     static func decode(_ text: String) -> String {
         guard text.utf8.contains(UInt8(ascii: "%")) else { return text }
         return String(decoding: PercentText.decode(Array(text.utf8)[...]) { _ in }, as: UTF8.self)

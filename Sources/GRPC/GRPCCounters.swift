@@ -1,35 +1,36 @@
 import Synchronization
 
-/// What a gRPC server has done since the start; a copy without further connection to it.
+/// A snapshot of a gRPC server's counters.
 package struct GRPCCounters: Sendable, Equatable {
-    /// Calls that have ended, by status; those the client gave up are `cancelled`.
+    /// Completed calls by status. Calls that the client abandoned count as `cancelled`.
     package var calls: [GRPCStatusCode: Int] = [:]
-    /// Calls under way now.
+    /// The number of calls in flight.
     package var callsOpen = 0
     package var messagesReceived = 0
     package var messagesSent = 0
-    /// Requests that were no gRPC calls: content type, method, fields.
+    /// Requests rejected as not being gRPC calls, because of their content type, method or headers.
     package var notCalls = 0
     package var messagesOverLimit = 0
-    /// Calls refused because the memory for requests and answers in flight was used up.
+    /// Calls rejected because the memory budget for requests and responses was exhausted.
     package var memoryOverLimit = 0
-    /// Calls that did not send their request, did not read their answer in time.
+    /// Calls that timed out sending their request (`deadlinesReceiving`) or reading their response
+    /// (`deadlinesSending`).
     package var deadlinesReceiving = 0
     package var deadlinesSending = 0
-    /// Connections cut: no call for long; not answering pings; never reading.
+    /// Connections closed for being idle, for not acknowledging pings, and for not reading, respectively.
     package var deadlinesIdle = 0
     package var deadlinesKeepalive = 0
     package var deadlinesUnread = 0
-    /// Connections cut with GOAWAY: for floods (ENHANCE_YOUR_CALM), for anything else that is no HTTP/2.
+    /// Connections closed with GOAWAY for flooding (ENHANCE_YOUR_CALM) and for other protocol errors, respectively.
     package var connectionsFlooding = 0
     package var connectionsMalformed = 0
-    /// Streams reset by this side with an error.
+    /// Streams that the server reset with an error.
     package var streamsReset = 0
 
     package init() {}
 }
 
-/// The counters while they are counted.
+/// The thread-safe, live counters of a gRPC server.
 package final class GRPCMetrics: Sendable {
     private let counters = Mutex(GRPCCounters())
 

@@ -1,47 +1,47 @@
 package import NIOCore
 import NIOHPACK
 
-/// What a server serves: methods by their path.
+/// The methods that a gRPC server serves, by path.
 ///
-/// Handlers take and give messages as bytes; what is in them is the business of their owner.
+/// Handlers receive and return messages as bytes and do their own serialization.
 package struct GRPCRoutes: Sendable {
-    /// `/package.Service/Method` to what answers it.
+    /// Handlers by `/package.Service/Method`.
     package private(set) var methods: [String: GRPCMethod] = [:]
-    /// The services that exist, so that an unknown method can be told from an unknown service.
+    /// The known services, used to distinguish an unknown method from an unknown service.
     package private(set) var services: Set<String> = []
 
     package init() {}
 
-    /// Adds a method, or replaces it.
+    /// Adds or replaces a method.
     package mutating func add(service: String, _ method: String, _ handler: GRPCMethod) {
         services.insert(service)
         methods["/\(service)/\(method)"] = handler
     }
 }
 
-/// How a method is answered.
+/// The handler for a gRPC method.
 package enum GRPCMethod: Sendable {
-    /// Answered at once, on the connection's event loop; must be short.
+    /// Responds synchronously on the connection's event loop. Must not block.
     case immediate(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> ByteBuffer)
-    /// Answered at once as well, if the handler finds that it may be, else later.
+    /// Runs on the event loop and decides per call whether to respond immediately or later.
     case immediateOrLater(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) throws(GRPCStatus) -> GRPCAnswer)
-    /// Answered by a task, which is cancelled when the call ends early.
+    /// Responds from a task, which is cancelled if the call ends early.
     case unary(@Sendable (_ request: ByteBuffer, _ call: GRPCCall) async throws(GRPCStatus) -> ByteBuffer)
-    /// Messages both ways. The handler is made on the stream's event loop and lives there.
+    /// Bidirectional streaming. The handler is created on, and confined to, the stream's event loop.
     case streaming(
         @Sendable (_ stream: any GRPCServerStream, _ call: GRPCCall) throws(GRPCStatus) -> any GRPCStreamHandler)
 }
 
-/// What became of a request.
+/// The immediate or deferred response to a unary call.
 package enum GRPCAnswer: Sendable {
     case now(ByteBuffer)
-    /// Made by a task, which is cancelled when the call ends early.
+    /// The response is produced by a task, which is cancelled if the call ends early.
     case later(@Sendable () async throws(GRPCStatus) -> ByteBuffer)
-    /// Made, and given when something has happened: `wait` calls back once, from any thread, with what is wrong if
-    /// something is. It costs less than a task.
+    /// The response is ready but is held until `wait` calls back. The callback runs once, on any thread, with nil or an
+    /// error status. This is cheaper than a task.
     case after(ByteBuffer, wait: @Sendable (@escaping @Sendable (GRPCStatus?) -> Void) -> Void)
 
-    /// The answer, whenever it is there.
+    /// Waits for the response and returns it.
     package func bytes() async throws(GRPCStatus) -> ByteBuffer {
         switch self {
         case .now(let answer): return answer
@@ -56,13 +56,13 @@ package enum GRPCAnswer: Sendable {
     }
 }
 
-/// What is known of a call before its first message.
+/// The path, metadata and addresses of an incoming call.
 package struct GRPCCall: Sendable {
     /// `/package.Service/Method`.
     package let path: String
-    /// Where the client is, for logs.
+    /// The client's address, for logging.
     package let peer: String
-    /// The address of this node that the client has reached; nil where it is not known.
+    /// The local address that the client connected to, if known.
     package let arrival: SocketAddress?
     private let fields: HPACKHeaders
 
@@ -79,17 +79,16 @@ package struct GRPCCall: Sendable {
         self.arrival = arrival
     }
 
-    /// The request's fields besides those of HTTP/2 and gRPC, names in lower case, in the order sent. Made when asked
-    /// for: few calls need it.
+    /// The request headers other than those of HTTP/2 and gRPC, in order and with lowercase names. Computed on demand
+    /// because few calls need it.
     package var metadata: [(name: String, value: String)] {
         fields.compactMap { Self.isOwn($0.name) ? nil : ($0.name, $0.value) }
     }
 
-    /// The first value of a field.
+    /// Returns the first value of a metadata header.
     package func metadata(_ name: String) -> String? { Self.isOwn(name) ? nil : fields.first(name: name) }
 
-    /// What the client gives the whole call, from its `grpc-timeout`; nil when it waits without end. The server ends
-    /// the call by itself: this is for who passes the call on.
+    /// The client's `grpc-timeout`, if any. The server enforces it; handlers need it only to forward the call.
     package var timeout: Duration? {
         fields.first(name: "grpc-timeout").flatMap { CallTimeout.parse($0) }.map { .nanoseconds($0.nanoseconds) }
     }
@@ -99,28 +98,28 @@ package struct GRPCCall: Sendable {
     }
 }
 
-/// The client's side of a call with messages both ways, as its handler hears of it: always on the stream's event loop,
-/// in order, nothing after `closed`.
+/// Receives the events of a bidirectional streaming call. Methods are called in order on the stream's event loop, and
+/// never after `closed`.
 package protocol GRPCStreamHandler: AnyObject {
-    /// One whole message.
+    /// Called for each complete message.
     func received(_ message: ByteBuffer)
-    /// The client sends no more.
+    /// Called when the client has finished sending.
     func endOfRequests()
-    /// The stream takes messages again, after `isWritable` was false.
+    /// Called when `isWritable` becomes true again.
     func becameWritable()
-    /// The call is over, by whichever side; comes exactly once.
+    /// Called exactly once, when either side ends the call.
     func closed()
 }
 
-/// The server's side of such a call. To be used on its event loop only.
+/// The server side of a bidirectional streaming call. Use it only on its event loop.
 package protocol GRPCServerStream: AnyObject {
     var eventLoop: any EventLoop { get }
-    /// False when what was sent waits for the client. Whoever sends nevertheless fills memory: a handler that has more
-    /// waits for `becameWritable`.
+    /// False while too much data is waiting for the client. Further sends are buffered in memory, so a handler should
+    /// wait for `becameWritable`.
     var isWritable: Bool { get }
-    /// Sends a message; goes out at `flush`.
+    /// Buffers a message until the next `flush`.
     func send(_ message: ByteBuffer)
-    /// Sends messages in order; many small ones cost little more than one.
+    /// Buffers messages in order. This is cheaper than sending small messages one by one.
     func send(_ messages: [ByteBuffer])
     func flush()
     /// Ends the call.

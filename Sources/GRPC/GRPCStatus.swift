@@ -1,7 +1,7 @@
-/// How a call ended: a code and a text, as the trailers `grpc-status` and `grpc-message` carry them.
+/// The outcome of a call, as carried by the `grpc-status` and `grpc-message` trailers.
 package struct GRPCStatus: Error, Sendable, Hashable, CustomStringConvertible {
     package let code: GRPCStatusCode
-    /// For people; sent percent-encoded.
+    /// A human-readable message, percent-encoded on the wire.
     package let message: String
 
     package init(_ code: GRPCStatusCode, _ message: String) {

@@ -1,9 +1,9 @@
 import Basics
 
-/// What one connection holds of the shared memory.
+/// Tracks one connection's share of the server-wide memory budget.
 ///
-/// Its first bytes are its own, so that clients that ask for little are served however much others hold, and touch no
-/// shared counter; the bound on connections bounds them. The rest is taken in chunks.
+/// The first `ownBytes` are not charged to the shared budget, so small requests are always served and touch no shared
+/// counter. The connection limit caps that memory. Anything more is reserved in chunks.
 struct HeldHere {
     static let ownBytes = 32_768
     private static let chunk = 16_384
@@ -14,13 +14,14 @@ struct HeldHere {
     private var reserved = 0
     private(set) var count = 0
 
-    /// - Parameter bound: bytes this connection alone may hold.
+    /// - Parameter bound: The maximum number of bytes for this connection.
     init(shared: HeldBytes, bound: Int) {
         self.shared = shared
         self.bound = bound
     }
 
-    /// Holds so many bytes more; false, and nothing changed, at either bound.
+    /// Reserves more bytes. Returns false and changes nothing if that would exceed the connection's limit or the shared
+    /// one.
     mutating func hold(_ bytes: Int) -> Bool {
         guard count + bytes <= bound else { return false }
         let missing = count + bytes - Self.ownBytes - reserved

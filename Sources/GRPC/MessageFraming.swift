@@ -1,13 +1,13 @@
 import NIOCore
 
-/// Messages on a stream: a flag, the length in four octets, the bytes (PROTOCOL-HTTP2.md of the gRPC project,
+/// Frames gRPC messages: a compression flag, a four-byte length and the payload (PROTOCOL-HTTP2.md of the gRPC project,
 /// "Length-Prefixed-Message").
 enum MessageFraming {
     static let prefixBytes = 5
-    /// Up to here a message is copied behind its prefix; above it goes out as it is.
+    /// Messages up to this size are copied into the prefix's buffer. Larger ones are sent as a separate buffer.
     static let copiedBytesMax = 8_192
 
-    /// A message as pieces to send: mostly one.
+    /// Returns the framed message as one buffer, or as prefix and payload if it is large.
     static func frames(of message: ByteBuffer, allocator: ByteBufferAllocator) -> (ByteBuffer, ByteBuffer?) {
         let length = message.readableBytes
         let isCopied = length <= copiedBytesMax
@@ -19,7 +19,7 @@ enum MessageFraming {
         return (first, nil)
     }
 
-    /// Several messages as one piece.
+    /// Returns several framed messages in one buffer.
     static func frame(of messages: ArraySlice<ByteBuffer>, allocator: ByteBufferAllocator) -> ByteBuffer {
         var piece = allocator.buffer(capacity: messages.reduce(0) { $0 + prefixBytes + $1.readableBytes })
         for message in messages {
@@ -31,23 +31,23 @@ enum MessageFraming {
     }
 }
 
-/// Gathers the bytes of a stream and gives them back as messages.
+/// Splits the bytes of a stream into gRPC messages.
 ///
-/// Holds less than one message and one frame: its owner takes every whole message after each piece.
+/// The caller drains all complete messages after each append, so the buffer stays below one message plus one frame.
 struct MessageReader {
     private let bytesMax: Int
     private let encoding: String?
     private(set) var buffer: ByteBuffer?
 
     /// - Parameters:
-    ///   - bytesMax: the longest message taken.
-    ///   - encoding: what `grpc-encoding` said.
+    ///   - bytesMax: The maximum message size.
+    ///   - encoding: The value of the `grpc-encoding` header.
     init(bytesMax: Int, encoding: String?) {
         self.bytesMax = bytesMax
         self.encoding = encoding == "identity" || encoding == "" ? nil : encoding
     }
 
-    /// Bytes that wait for the rest of their message.
+    /// The number of bytes not yet returned as a message.
     var bufferedBytes: Int { buffer?.readableBytes ?? 0 }
 
     mutating func append(_ bytes: ByteBuffer) {
@@ -59,9 +59,9 @@ struct MessageReader {
         buffer?.writeImmutableBuffer(bytes)
     }
 
-    /// The next whole message; nil when it is not there yet.
+    /// Returns the next message, or nil if it is incomplete.
     ///
-    /// - Throws: grpc-go's status for what is no message.
+    /// - Throws: The status that grpc-go uses for an oversized, compressed or malformed message.
     mutating func next() throws(GRPCStatus) -> ByteBuffer? {
         guard let buffer, let flag = buffer.getInteger(at: buffer.readerIndex, as: UInt8.self),
             let length = buffer.getInteger(at: buffer.readerIndex + 1, as: UInt32.self).map({ Int($0) })
@@ -84,7 +84,7 @@ struct MessageReader {
         return message
     }
 
-    /// A few bytes that wait must not keep alive the buffer of the whole read that they came in.
+    /// Copies a small remainder so that it does not retain the whole read buffer.
     private mutating func keepOnlyWhatIsNeeded(_ rest: ByteBuffer) {
         guard rest.storageCapacity > Self.spareBytesMax + 2 * rest.readableBytes else { return }
         buffer = ByteBuffer(bytes: rest.readableBytesView)

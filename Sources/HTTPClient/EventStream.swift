@@ -1,6 +1,6 @@
 /// One server-sent event.
 package struct ServerSentEvent: Hashable, Sendable {
-    /// Its id; nil when the event has none.
+    /// The last event ID seen on the stream, or nil if there has been none.
     package let id: String?
     package let name: String
     package let data: String
@@ -12,17 +12,18 @@ package struct ServerSentEvent: Hashable, Sendable {
     }
 }
 
-/// Reads `text/event-stream` (WHATWG HTML, section 9.2) from pieces of any size.
+/// An incremental parser for `text/event-stream` (WHATWG HTML, section 9.2).
 package struct EventStreamParser: Sendable {
-    /// Octets of one event; a longer one is dropped.
+    /// The maximum size of an event. Larger events are dropped.
     package static let maxEventBytes = 4 << 20
 
     private var line: [UInt8] = []
-    /// Whether the line has octets, also if they are too many to be kept: only one without any ends an event.
+    /// Whether the current line is non-empty, even if its bytes were dropped for size. Only an empty line ends an
+    /// event.
     private var isWithinLine = false
     private var sawCarriageReturn = false
     private var id: String?
-    /// The id that a resumed stream must name: the last one seen, also on its own.
+    /// The ID to resume the stream from: the last one seen, even if it came without an event.
     package var lastID: String? { id }
     private var name = ""
     private var data: [String] = []
@@ -30,7 +31,7 @@ package struct EventStreamParser: Sendable {
 
     package init() {}
 
-    /// Takes a piece and returns the events that it completes.
+    /// Parses a chunk and returns the events that it completes.
     package mutating func feed(_ piece: some Sequence<UInt8>) -> [ServerSentEvent] {
         var events: [ServerSentEvent] = []
         for byte in piece {
@@ -68,7 +69,7 @@ package struct EventStreamParser: Sendable {
         }
         let text = String(decoding: line, as: UTF8.self)
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-        guard let field = parts.first, !field.isEmpty else { return nil }  // A comment, as keep-alives are.
+        guard let field = parts.first, !field.isEmpty else { return nil }  // A comment line, such as a keep-alive.
         var value = parts.count == 2 ? parts[1] : ""
         if value.first == " " { value = value.dropFirst() }
         switch field {

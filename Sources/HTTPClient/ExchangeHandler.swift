@@ -2,22 +2,22 @@ import NIOCore
 import NIOHTTP1
 import TLS
 
-/// One connection's requests, one after the other. It lives on the connection's event loop.
+/// Runs the requests of one connection, one at a time. Confined to the connection's event loop.
 ///
-/// The socket is read only while somebody waits for the next piece of a reply, so that a slow reader slows the server.
-/// Between two requests it is read as well: what comes then is the end of the connection.
+/// The socket is read only while a caller waits for the next response part, which applies backpressure to the server.
+/// It is also read while idle, to detect that the server has closed it.
 final class ExchangeHandler: ChannelInboundHandler {
     typealias InboundIn = HTTPClientResponsePart
     typealias OutboundOut = HTTPClientRequestPart
 
-    /// Done when the connection can be used, TLS included.
+    /// Succeeds when the connection is usable, including any TLS handshake.
     let ready: EventLoopPromise<Void>
     private let isSecure: Bool
     private var context: ChannelHandlerContext?
-    /// Why nothing more comes.
+    /// The error that closed the connection.
     private var fault: HTTPFault?
 
-    /// Counts requests: whoever had an earlier one has no say any more.
+    /// A generation counter, incremented after each response so that handles to earlier requests become inert.
     private(set) var number = 0
     private var isBusy = false
     private var hasWritten = false
@@ -25,10 +25,10 @@ final class ExchangeHandler: ChannelInboundHandler {
     private var keepsAlive = false
     private var kept: KeptConnections?
     private var waits = HTTPWaits()
-    /// What came in one reading and was not taken yet: at most what the socket holds.
+    /// Response parts that have been read but not consumed. At most one socket buffer's worth.
     private var parts = CircularBuffer<HTTPClientResponsePart>()
     private var waiter: EventLoopPromise<HTTPClientResponsePart>?
-    /// For the next part, for the whole exchange, and for the next request.
+    /// Timeouts for the next response part, the whole exchange, and an idle connection.
     private var (partTimer, wholeTimer, idleTimer): (Scheduled<Void>?, Scheduled<Void>?, Scheduled<Void>?)
     private var whenClosed: (() -> Void)?
 
@@ -39,8 +39,8 @@ final class ExchangeHandler: ChannelInboundHandler {
 
     // MARK: Requests
 
-    /// Sends a request; its reply's head is the first part. After the last one the connection goes to `kept`, when it
-    /// can take another request; else it is closed.
+    /// Sends a request. After the response, the connection is returned to `kept` if it is reusable, and closed
+    /// otherwise.
     func begin(
         _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPWaits, until end: NIODeadline?, kept: KeptConnections?
     ) {
@@ -56,12 +56,12 @@ final class ExchangeHandler: ChannelInboundHandler {
         context.write(wrapOutboundOut(.head(head)), promise: nil)
         if let body { context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: body)))), promise: nil) }
         let written = context.eventLoop.makePromise(of: Void.self)
-        // A server may answer and close before it has read everything: what became of it the reading side says.
+        // Ignore write errors: a server may respond and close early, and the read side reports the outcome.
         written.futureResult.assumeIsolated().whenSuccess { self.hasWritten = true }
         context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
     }
 
-    /// The next part of the reply. Nobody may ask again before it came.
+    /// Returns the next response part. Only one call may be outstanding.
     func next() -> EventLoopFuture<HTTPClientResponsePart> {
         let promise = ready.futureResult.eventLoop.makePromise(of: HTTPClientResponsePart.self)
         if let part = parts.popFirst() {
@@ -84,7 +84,7 @@ final class ExchangeHandler: ChannelInboundHandler {
         switch part {
         case .head(let head): (hasHead, keepsAlive) = (true, head.isKeepAlive)
         case .body: break
-        // Before anybody knows, so that the next request finds the connection.
+        // Release before notifying the caller, so that its next request can reuse the connection.
         case .end: release()
         }
         promise.succeed(part)
@@ -102,14 +102,14 @@ final class ExchangeHandler: ChannelInboundHandler {
         context.read()
     }
 
-    /// Whoever asked needs no more of the reply.
+    /// Abandons the response. The connection is reused only if the rest of the response is just its end.
     func finish() {
         guard parts.count == 1, case .end? = parts.first else { return fail(.closed) }
         parts.removeAll()
         release()
     }
 
-    /// Ends the connection; whoever waits hears why.
+    /// Closes the connection and fails any pending read.
     func fail(_ fault: HTTPFault) {
         stop(fault)
         context?.close(promise: nil)
@@ -126,7 +126,7 @@ final class ExchangeHandler: ChannelInboundHandler {
         whenClosed?()
     }
 
-    // MARK: The channel
+    // MARK: Channel events
 
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
@@ -158,7 +158,7 @@ final class ExchangeHandler: ChannelInboundHandler {
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
-        // Octets that made no part yet: the half of a head, or of a chunk's size.
+        // Keep reading if the bytes did not complete a part, such as half a head or chunk size.
         if waiter != nil || !isBusy { context.read() }
         context.fireChannelReadComplete()
     }

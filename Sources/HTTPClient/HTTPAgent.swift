@@ -3,19 +3,20 @@ package import NIOHTTP1
 import Synchronization
 package import TLS
 
-/// Speaks HTTP/1.1 to one server, and keeps connections to it.
+/// An HTTP/1.1 client for one server, with a connection pool.
 ///
-/// Each exchange that runs has a connection of its own, so that whoever bounds its tasks bounds the connections. A
-/// request that is not idempotent gets a new one: the server may be about to close a kept one, and nobody could tell
-/// whether it was heard. An idempotent one that ends so is sent once more.
+/// Each request in flight has its own connection, so callers limit connections by limiting concurrency. A
+/// non-idempotent request always uses a new connection, because if a pooled one closed there would be no way to know
+/// whether the server had processed it. An idempotent request that fails on a pooled connection is retried once.
 package final class HTTPAgent: Sendable {
     package struct Settings: Sendable {
-        /// Connections that may wait for another request, and how long; 0: each request has its own.
+        /// The maximum number of idle pooled connections; 0 disables pooling. `keptFor` is their idle timeout.
         package var keptMax: Int
         package var keptFor: Duration
-        /// Redirects followed one after another, of GET and HEAD alone. Beyond them the redirect is the reply.
+        /// The maximum number of redirects to follow, for GET and HEAD only. After that, the redirect itself is
+        /// returned.
         package var redirectsMax: Int
-        /// Octets of a reply that is read whole.
+        /// The maximum size of a buffered response body, in bytes.
         package var bodyMax: Int
 
         package init(
@@ -28,13 +29,13 @@ package final class HTTPAgent: Sendable {
         }
     }
 
-    /// Since the start.
+    /// Cumulative counters for this client.
     package struct Counts: Hashable, Sendable {
         package var requests = 0
-        /// Those that ended without a whole reply.
+        /// Requests that ended without a complete response.
         package var failures = 0
         package var connections = 0
-        /// Requests on a kept connection, and those sent once more since it was closed.
+        /// Requests sent on a pooled connection. `repeats` counts those retried because it had closed.
         package var reuses = 0
         package var repeats = 0
         package var redirects = 0
@@ -47,8 +48,8 @@ package final class HTTPAgent: Sendable {
     private let counted = Mutex(Counts())
 
     /// - Parameters:
-    ///   - tls: for `https`; it offers `http/1.1`.
-    ///   - serverName: whom the server's certificate must be for, when it is not the host of `origin`.
+    ///   - tls: The TLS configuration for `https`. It should offer `http/1.1` through ALPN.
+    ///   - serverName: The name to verify the certificate against, if it is not the host of `origin`.
     package init(
         _ origin: HTTPOrigin, tls: ClientTLS? = nil, serverName: String? = nil, settings: Settings = Settings()
     ) {
@@ -61,12 +62,12 @@ package final class HTTPAgent: Sendable {
     deinit { kept.close() }
 
     package var counts: Counts { counted.withLock { $0 } }
-    /// Connections that wait for another request now.
+    /// The number of idle connections in the pool.
     package var keptConnections: Int { kept.count }
 
     // MARK: Requests
 
-    /// Sends a request and reads the whole reply.
+    /// Sends a request and buffers the whole response.
     package func send(_ request: HTTPRequest) async throws(HTTPFailure) -> HTTPReply {
         var (head, body) = try await open(request)
         defer { body.finish() }
@@ -80,8 +81,8 @@ package final class HTTPAgent: Sendable {
         return HTTPReply(status: Int(head.status.code), headers: head.headers, body: bytes)
     }
 
-    /// Sends a request and hands the reply on as it comes. The server is slowed down to the pace of `take`; when that
-    /// returns before the reply's end, the connection is closed.
+    /// Sends a request and streams the response to `take`, with backpressure. If `take` returns before the end of the
+    /// response, the connection is closed.
     package func stream<Result>(
         _ request: HTTPRequest, _ take: (HTTPResponseHead, inout HTTPBody) async throws -> Result
     ) async throws -> Result {
@@ -90,7 +91,8 @@ package final class HTTPAgent: Sendable {
         return try await take(head, &body)
     }
 
-    /// As `stream`, for who reads the body at his own pace. He calls its `finish` when he needs no more of it.
+    /// Sends a request and returns the response head and a streaming body. The caller must call `finish` on the body
+    /// when done.
     package func open(_ request: HTTPRequest) async throws(HTTPFailure) -> (HTTPResponseHead, HTTPBody) {
         counted.withLock { $0.requests += 1 }
         let end = request.waits.whole.map { NIODeadline.now() + TimeAmount($0) }
@@ -130,7 +132,7 @@ package final class HTTPAgent: Sendable {
     private func exchange(
         _ request: HTTPRequest, _ place: HTTPWay, until end: NIODeadline?
     ) async throws(HTTPFault) -> (HTTPResponseHead, HTTPConnection) {
-        // Only connections to this server are kept.
+        // Connections to redirect targets are not pooled.
         let kept = place.origin == origin && settings.keptMax > 0 ? kept : nil
         let head = try request.head(for: place.origin, keepsAlive: kept != nil)
         if request.isIdempotent, let connection = kept?.take() {

@@ -1,18 +1,18 @@
 package import NIOCore
 
-/// The body of a reply, piece by piece. What is not taken is not read from the socket either.
+/// A streaming response body. The socket is read only on demand.
 package struct HTTPBody: Sendable {
     private let connection: HTTPConnection
     private let failure: @Sendable (HTTPFault) -> HTTPFailure
     private var isOver = false
 
-    /// - Parameter failure: tells whose reply it was.
+    /// - Parameter failure: Adds the server and the request to an error.
     init(_ connection: HTTPConnection, failure: @escaping @Sendable (HTTPFault) -> HTTPFailure) {
         self.connection = connection
         self.failure = failure
     }
 
-    /// The next piece, nil at the end; throws when the connection ends before the reply, or nothing comes in time.
+    /// Returns the next chunk, or nil at the end. Throws on a timeout or if the connection closes early.
     package mutating func next() async throws(HTTPFailure) -> ByteBuffer? {
         guard !isOver else { return nil }
         do {
@@ -25,10 +25,10 @@ package struct HTTPBody: Sendable {
         }
     }
 
-    /// Hands on each line that comes, without its end, until the end of the reply. What follows the last end of a line
-    /// is left out: it may be half a line.
+    /// Calls `take` for each line, without its newline. Bytes after the last newline are dropped, because they may be
+    /// an incomplete line.
     ///
-    /// - Parameter max: octets of a line; a longer one is a failure.
+    /// - Parameter max: The maximum line length in bytes. A longer line causes an error.
     package mutating func forEachLine(max: Int, _ take: ([UInt8]) async throws -> Void) async throws {
         var line: [UInt8] = []
         while let piece = try await next() {
@@ -44,6 +44,6 @@ package struct HTTPBody: Sendable {
         }
     }
 
-    /// Whoever has the body needs no more of it.
+    /// Abandons the rest of the body.
     package func finish() { if !isOver { connection.finish() } }
 }

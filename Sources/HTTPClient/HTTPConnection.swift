@@ -5,16 +5,16 @@ import NIOPosix
 import Synchronization
 import TLS
 
-/// How a server is reached.
+/// A server's address and TLS settings.
 struct HTTPWay: Sendable {
     let origin: HTTPOrigin
     let tls: ClientTLS?
-    /// Whom the server's certificate must be for, when it is not the host.
+    /// The name to verify the certificate against, if it is not the host.
     let serverName: String?
 }
 
-/// A connection to a server, for one request: after that it says and does nothing, since others may have it. A task
-/// that is cancelled while it waits for the reply closes it.
+/// A handle to a connection, valid for one request. Afterwards it is inert, because the connection may be reused.
+/// Cancelling a task that waits for the response closes the connection.
 struct HTTPConnection: Sendable {
     let channel: any Channel
     private let handler: NIOLoopBound<ExchangeHandler>
@@ -22,7 +22,7 @@ struct HTTPConnection: Sendable {
 
     // MARK: Connecting
 
-    /// - Parameter limit: for all of it, TLS included.
+    /// - Parameter limit: The timeout for connecting, including the TLS handshake.
     init(_ way: HTTPWay, within limit: Duration) async throws(HTTPFault) {
         guard !way.origin.isSecure || way.tls != nil else {
             throw HTTPFault(.request, "requires TLS, which is not configured")
@@ -30,8 +30,8 @@ struct HTTPConnection: Sendable {
         let loop = MultiThreadedEventLoopGroup.singleton.any()
         let attempt = Attempt(promise: loop.makePromise())
         let end = NIODeadline.now() + TimeAmount(limit)
-        // On the loop: from elsewhere we could come when the server has closed the connection, and its handler, which
-        // knows why, is gone.
+        // Connect from the event loop. From another thread, the callback could run after the server has closed the
+        // connection and the handler that knows the reason has been removed.
         loop.execute {
             Self.connect(way, on: loop, within: limit).whenComplete { result in
                 do {
@@ -65,10 +65,10 @@ struct HTTPConnection: Sendable {
         number = handler.number
     }
 
-    /// For the next request; on the connection's event loop.
+    /// Creates the handle for the next request. Must be called on the connection's event loop.
     init(_ handler: ExchangeHandler, _ context: ChannelHandlerContext) { self.init(handler, context.channel) }
 
-    /// The end of connecting, which comes once: by the connection or by who does not wait for it any more.
+    /// The outcome of a connection attempt, completed once by either the connection or task cancellation.
     private final class Attempt: Sendable {
         let result: EventLoopFuture<HTTPConnection>
         private let promise: Mutex<EventLoopPromise<HTTPConnection>?>
@@ -78,7 +78,7 @@ struct HTTPConnection: Sendable {
             self.promise = Mutex(promise)
         }
 
-        /// False when it had come before.
+        /// Completes the attempt. Returns false if it was already complete.
         @discardableResult func end(_ result: Result<HTTPConnection, any Error>) -> Bool {
             let promise = promise.withLock { promise in
                 defer { promise = nil }
@@ -125,9 +125,9 @@ struct HTTPConnection: Sendable {
 
     // MARK: Requests
 
-    /// Sends a request and waits for the reply's head.
+    /// Sends a request and waits for the response head.
     ///
-    /// - Parameter kept: where the connection goes afterwards; nil: it is closed.
+    /// - Parameter kept: The pool to return the connection to, or nil to close it afterwards.
     func begin(
         _ head: HTTPRequestHead, _ body: [UInt8]?, _ waits: HTTPWaits, until end: NIODeadline?, kept: KeptConnections?
     ) async throws(HTTPFault) -> HTTPResponseHead {
@@ -142,7 +142,7 @@ struct HTTPConnection: Sendable {
         return head
     }
 
-    /// The next piece of the reply's body; nil at its end.
+    /// Returns the next chunk of the response body, or nil at the end.
     func next() async throws(HTTPFault) -> ByteBuffer? {
         if case .body(let piece) = try await part({ $0.next() }) { piece } else { nil }
     }
@@ -166,7 +166,7 @@ struct HTTPConnection: Sendable {
         }
     }
 
-    /// Whoever asked needs no more of the reply.
+    /// Abandons the rest of the response.
     func finish() { perform { $0.finish() } }
 
     func close(_ fault: HTTPFault = .closed) { perform { $0.fail(fault) } }

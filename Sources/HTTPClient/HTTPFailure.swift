@@ -3,26 +3,26 @@ import NIOHTTP1
 import NIOPosix
 package import TLS
 
-/// Why there is no reply, or no whole one.
+/// An error for a request that got no response, or an incomplete one.
 package struct HTTPFailure: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Kind: Hashable, Sendable {
-        /// The request cannot be sent as it is.
+        /// The request is invalid and was not sent.
         case request
-        /// There is no connection to the server, or it broke off.
+        /// The connection could not be established, or was lost.
         case connection
-        /// The time for something was over; `limit` is that time.
+        /// A timeout of length `limit` expired.
         case time(limit: Duration)
-        /// What came is no HTTP, or more than allowed.
+        /// The response is not valid HTTP or exceeds a limit.
         case reply
-        /// The task that asked was cancelled.
+        /// The calling task was cancelled.
         case cancelled
     }
 
     package let server: HTTPOrigin
-    /// Method and path; a query may hold secrets.
+    /// The method and path. The query is omitted because it may contain secrets.
     package let request: String
     package let kind: Kind
-    /// Goes on after the server's name: `refuses the connection`.
+    /// The reason, phrased to follow the server's name: `refused the connection`.
     package let why: String
     /// Set if the TLS handshake failed for a common reason.
     package let tlsCause: TLSFailureCause?
@@ -38,7 +38,7 @@ package struct HTTPFailure: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String { "\(server) \(why) (\(request))" }
 }
 
-/// A failure, before it is said whom it concerns.
+/// An `HTTPFailure` without the server and request, for internal use.
 struct HTTPFault: Error, Hashable {
     let kind: HTTPFailure.Kind
     let why: String
@@ -65,7 +65,7 @@ struct HTTPFault: Error, Hashable {
 
     static func tooLong(_ max: Int) -> HTTPFault { HTTPFault(.reply, "sent a response of more than \(max) bytes") }
 
-    /// What the parts below say.
+    /// Converts an error from SwiftNIO or TLS.
     init(_ error: any Error) {
         switch error {
         case let fault as HTTPFault: self = fault
@@ -77,7 +77,7 @@ struct HTTPFault: Error, Hashable {
         case let error as IOError: self.init(.connection, Self.words(error))
         case ChannelError.connectTimeout: self = .unconnected
         case is ChannelError: self = .closed
-        // TLS tells operators what is wrong with which certificate.
+        // TLS errors already describe what is wrong with which certificate.
         default:
             self.init(.connection, "cannot be reached: \(error)")
             tlsCause = TLSFailureCause(of: error)

@@ -1,7 +1,6 @@
 import Basics
 
-/// Where a server listens: `http://HOST:PORT`, `https://HOST:PORT`, or a socket of this machine,
-/// `unix:///run/docker.sock`.
+/// A server's address: `http://HOST:PORT`, `https://HOST:PORT`, or a Unix socket such as `unix:///run/docker.sock`.
 package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
     enum Place: Hashable, Sendable {
         /// A name or an IP address without brackets.
@@ -10,7 +9,7 @@ package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
     }
 
     let place: Place
-    /// Whether it is spoken to over TLS.
+    /// Whether connections use TLS.
     package let isSecure: Bool
 
     package init(host: String, port: Int, isSecure: Bool = false) {
@@ -28,7 +27,7 @@ package struct HTTPOrigin: Hashable, Sendable, CustomStringConvertible {
     /// The path of a unix socket; nil for a host.
     package var socketPath: String? { if case .socket(let path) = place { path } else { nil } }
 
-    /// Host and port as the field `Host` has them.
+    /// The value for the `Host` header.
     package var authority: String {
         switch place {
         case .network(let host, let port): HostPort.text(host, port)
@@ -47,10 +46,10 @@ package struct HTTPURL: Hashable, Sendable {
     package let origin: HTTPOrigin
     /// Percent-encoded, without a query; it may be empty.
     package let path: String
-    /// What follows the question mark; nil without one.
+    /// The query without the question mark, or nil if there is none.
     package let query: String?
 
-    /// Nil for what is no such URL.
+    /// Returns nil if the text is not a valid `http` or `https` URL.
     package init?(_ text: String) {
         guard let mark = text.firstRange(of: "://") else { return nil }
         let isSecure: Bool
@@ -67,7 +66,7 @@ package struct HTTPURL: Hashable, Sendable {
             target: String(rest[authority.endIndex...]))
     }
 
-    /// What `target` names at a server.
+    /// Creates a URL from an origin and a request target.
     init(origin: HTTPOrigin, target: String) {
         self.origin = origin
         let parts = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
@@ -75,7 +74,7 @@ package struct HTTPURL: Hashable, Sendable {
         query = parts.count == 2 ? Self.encoded(parts[1]) : nil
     }
 
-    /// What a request asks for.
+    /// The request target: path and query.
     var target: String { (path.isEmpty ? "/" : path) + (query.map { "?\($0)" } ?? "") }
 
     private static func place(_ authority: Substring) -> (host: String, port: Int?)? {
@@ -100,7 +99,7 @@ package struct HTTPURL: Hashable, Sendable {
         return (String(host), number)
     }
 
-    /// The text with everything escaped that cannot stand in a request line.
+    /// Percent-encodes the bytes that are not allowed in a request line.
     private static func encoded(_ text: Substring) -> String {
         String(decoding: PercentText.encode(text.utf8) { 0x21...0x7e ~= $0 }, as: UTF8.self)
     }

@@ -1,17 +1,17 @@
 package import NIOHTTP1
 
-/// What a server is asked.
+/// An outgoing HTTP request.
 package struct HTTPRequest: Sendable {
     package var method: HTTPMethod
     /// Path and query, percent-encoded.
     package var target: String
-    /// `Host`, `Content-Length` and `Connection` are added.
+    /// The request headers. `Host`, `Content-Length` and `Connection` are added automatically.
     package var headers: HTTPHeaders
-    /// Fields that only this server may see: no redirect carries them to another.
+    /// Headers that are dropped when a redirect leads to another origin.
     package var credentials: HTTPHeaders = [:]
     package var body: [UInt8]?
     package var waits = HTTPWaits()
-    /// Whether the server takes it twice for one effect although its method does not say so.
+    /// Whether the request is safe to retry even though its method is not idempotent.
     package var isRepeatable = false
 
     package init(_ method: HTTPMethod, _ target: String, headers: HTTPHeaders = [:], body: [UInt8]? = nil) {
@@ -21,10 +21,10 @@ package struct HTTPRequest: Sendable {
         self.body = body
     }
 
-    /// Whether it may be sent twice for one effect (RFC 9110 §9.2.2).
+    /// Whether the request is safe to retry (RFC 9110 §9.2.2).
     var isIdempotent: Bool { isRepeatable || [.GET, .HEAD, .PUT, .DELETE, .OPTIONS, .TRACE].contains(method) }
 
-    /// The head as it is sent. Nothing in it may end its line early.
+    /// Returns the request head, after checking that nothing in it allows header injection.
     func head(for origin: HTTPOrigin, keepsAlive: Bool) throws(HTTPFault) -> HTTPRequestHead {
         guard !target.isEmpty, target.utf8.allSatisfy({ 0x21...0x7e ~= $0 }) else {
             throw HTTPFault(.request, "was not contacted: the request path is empty or not percent-encoded")
@@ -46,7 +46,7 @@ package struct HTTPRequest: Sendable {
         return head
     }
 
-    /// RFC 9110 §5.6.2.
+    /// Returns whether the text is a token (RFC 9110 §5.6.2).
     private static func isToken(_ name: String) -> Bool {
         !name.isEmpty && name.utf8.allSatisfy { 0x21...0x7e ~= $0 && !"\"(),/:;<=>?@[\\]{}".utf8.contains($0) }
     }
@@ -54,15 +54,15 @@ package struct HTTPRequest: Sendable {
     private static func isControl(_ octet: UInt8) -> Bool { octet < 0x20 && octet != 0x09 || octet == 0x7f }
 }
 
-/// How long each part of an exchange may take; nil: as long as it likes.
+/// The timeouts of a request. Nil disables a timeout.
 package struct HTTPWaits: Hashable, Sendable {
-    /// For a new connection, TLS included.
+    /// The timeout for connecting, including the TLS handshake.
     package var connection: Duration = .seconds(5)
-    /// For the head of the reply.
+    /// The timeout for the response head.
     package var answer: Duration? = .seconds(30)
-    /// Between two pieces of the body, while somebody waits for the next.
+    /// The timeout for each read of the body.
     package var silence: Duration? = .seconds(60)
-    /// From connecting to the last octet.
+    /// The timeout for the whole request, from connecting to the last byte.
     package var whole: Duration?
 
     package init(
@@ -76,13 +76,13 @@ package struct HTTPWaits: Hashable, Sendable {
     }
 }
 
-/// A reply with its whole body.
+/// A response with a fully buffered body.
 package struct HTTPReply: Sendable {
     package let status: Int
     package let headers: HTTPHeaders
     package let body: [UInt8]
 
-    /// For who reads a reply piece by piece, and has it whole all the same.
+    /// Creates a response from a streamed body that the caller has collected.
     package init(status: Int, headers: HTTPHeaders, body: [UInt8]) {
         self.status = status
         self.headers = headers

@@ -1,9 +1,9 @@
 import Synchronization
 
-/// Connections to one server that wait for their next request. Beyond the bound they are closed.
+/// A pool of idle connections to one server, with a size limit.
 final class KeptConnections: Sendable {
     private struct State {
-        /// The one that was used last stands last, and is used first.
+        /// A stack: the most recently used connection is reused first.
         var connections: [HTTPConnection] = []
         var isOver = false
     }
@@ -21,7 +21,7 @@ final class KeptConnections: Sendable {
 
     func take() -> HTTPConnection? { state.withLock { $0.connections.popLast() } }
 
-    /// False when there is no room.
+    /// Adds an idle connection. Returns false if the pool is full or closed.
     func add(_ connection: HTTPConnection) -> Bool {
         state.withLock { state in
             guard !state.isOver, state.connections.count < max else { return false }
@@ -34,7 +34,7 @@ final class KeptConnections: Sendable {
         state.withLock { $0.connections.removeAll { $0.channel === connection.channel } }
     }
 
-    /// Closes those that wait; none is kept from now on.
+    /// Closes the idle connections and stops accepting new ones.
     func close() {
         let connections = state.withLock { state in
             defer { state = State(isOver: true) }

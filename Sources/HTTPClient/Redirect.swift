@@ -1,16 +1,16 @@
 import NIOHTTP1
 import TLS
 
-/// Where a reply sends a request that may go there: GET and HEAD, which ask for nothing but a reply.
+/// The follow-up request for a redirect. Only GET and HEAD are redirected, because they have no side effects.
 struct Redirect {
     let way: HTTPWay
     let request: HTTPRequest
 
     private static let statuses: Set<UInt> = [301, 302, 303, 307, 308]
-    /// Fields that say who asks (RFC 9110 §11.6.2, §11.7.2, RFC 6265 §4.2).
+    /// Headers that carry credentials (RFC 9110 §11.6.2, §11.7.2, RFC 6265 §4.2).
     private static let credentials = ["Authorization", "Proxy-Authorization", "Cookie"]
 
-    /// Nil for a reply that is none.
+    /// Returns nil if the response is not a redirect that can be followed.
     init?(_ head: HTTPResponseHead, of request: HTTPRequest, from way: HTTPWay) throws(HTTPFault) {
         guard Self.statuses.contains(head.status.code), [.GET, .HEAD].contains(request.method),
             let location = head.headers.first(name: "Location")
@@ -20,7 +20,7 @@ struct Redirect {
             throw HTTPFault(.reply, "redirects to an invalid HTTP URL")
         }
         request.target = url.target
-        // Behind a socket there is the server that we call localhost.
+        // A server on a Unix socket knows itself as `localhost`, from our `Host` header.
         let name = way.origin.isSocket ? HTTPOrigin(host: way.origin.authority, port: 80) : way.origin
         guard url.origin != way.origin, url.origin != name else {
             (self.way, self.request) = (way, request)
@@ -36,7 +36,7 @@ struct Redirect {
         self.request = request
     }
 
-    /// A reference resolved against what was asked for (RFC 3986 §5.2); servers understand `..` themselves.
+    /// Resolves a `Location` against the request target (RFC 3986 §5.2). `..` segments are left to the server.
     private static func url(_ location: String, of target: String, at origin: HTTPOrigin) -> HTTPURL? {
         let reference = location.prefix { $0 != "#" }
         if reference.prefix(while: { !"/?".contains($0) }).contains(":") { return HTTPURL(String(reference)) }

@@ -1,27 +1,27 @@
-// Documents written as Swift literals: `["zone": "a", "cores": 4]`. There is none for null, since `nil` is the absence
-// of a document.
+// Lets JSON documents be written as Swift literals: `["zone": "a", "cores": 4]`. There is no literal for null, because
+// `nil` means that there is no document.
 
 extension JSONValue: ExpressibleByStringLiteral {
-    /// A string.
+    /// Creates a JSON string.
     public init(stringLiteral text: String) { self = .string(text) }
 }
 
 extension JSONValue: ExpressibleByIntegerLiteral {
-    /// A number.
+    /// Creates a JSON number.
     public init(integerLiteral number: Int) { self = .number(String(number)) }
 }
 
 extension JSONValue: ExpressibleByBooleanLiteral {
-    /// `true` or `false`.
+    /// Creates a JSON Boolean.
     public init(booleanLiteral value: Bool) { self = .bool(value) }
 }
 
 extension JSONValue: ExpressibleByArrayLiteral {
-    /// An array.
+    /// Creates a JSON array.
     public init(arrayLiteral elements: JSONValue...) { self = .array(elements) }
 }
 
 extension JSONValue: ExpressibleByDictionaryLiteral {
-    /// An object, its members in this order.
+    /// Creates a JSON object with its fields in the given order.
     public init(dictionaryLiteral members: (String, JSONValue)...) { self = .object(members) }
 }

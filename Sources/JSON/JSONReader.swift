@@ -1,16 +1,18 @@
 import Basics
 
-/// Reads JSON text forward, as strictly as Go's `encoding/json`. Bounded: depth by `depthMax`, work by the input.
+/// A forward-only JSON parser that is as strict as Go's `encoding/json`. Nesting is limited to `depthMax`, and the work
+/// is proportional to the input.
 package struct JSONReader {
-    /// Deepest nesting of arrays and objects. Go allows 10,000; this is enough for 1 KiB of nothing but brackets.
+    /// The maximum nesting depth of arrays and objects. Go allows 10,000; this is enough for 1 KiB of nothing but
+    /// brackets.
     package static let depthMax = 512
 
     private let bytes: [UInt8]
-    /// The place of the next byte.
+    /// The offset of the next byte to read.
     package private(set) var offset = 0
 
-    /// - Parameter ignoresMark: whether a byte order mark may come first, as editors write it (RFC 8259 §8.1). Go has
-    ///   none of it, so that values of SkyDNS may not have one.
+    /// - Parameter ignoresMark: Whether to skip a leading byte order mark, which some editors write (RFC 8259 §8.1). Go
+    ///   rejects it, so it is not allowed in SkyDNS values.
     package init(_ bytes: [UInt8], ignoresMark: Bool = false) {
         self.bytes = bytes
         if ignoresMark, bytes.starts(with: [0xef, 0xbb, 0xbf]) { offset = 3 }
@@ -30,13 +32,14 @@ package struct JSONReader {
         return true
     }
 
-    /// Nothing but blanks may follow.
+    /// Throws unless only whitespace remains.
     package mutating func finish() throws(JSONError) {
         skipBlanks()
         if offset < bytes.count { throw fail("the end of the input") }
     }
 
-    /// The first byte of the next value, which tells its type; nil at the end.
+    /// Skips whitespace and returns the first byte of the next value, which identifies its type. Returns nil at the end
+    /// of the input.
     package mutating func peek() -> UInt8? {
         skipBlanks()
         return current
@@ -70,7 +73,7 @@ package struct JSONReader {
         }
     }
 
-    /// Reads an object; `body` must read the member's value from the reader it is given.
+    /// Reads an object. `body` is called with each field name and must read that field's value from the reader.
     package mutating func readObject(
         _ body: (String, inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
@@ -83,7 +86,7 @@ package struct JSONReader {
         try readElements(depth: 0, body)
     }
 
-    /// As `readObject`; `body` also gets the place of the name as it is written, with its quotes.
+    /// Like `readObject`, but also passes `body` the byte range of the field name, including its quotes.
     private mutating func readMembers(
         depth: Int, _ body: (String, Range<Int>, inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
@@ -120,7 +123,7 @@ package struct JSONReader {
         guard take(UInt8(ascii: "]")) else { throw fail("',' or ']'") }
     }
 
-    /// Passes over one value of any type and keeps nothing of it. Whether its strings are well formed is not looked at.
+    /// Skips one value of any type. The contents of its strings are not validated.
     package mutating func skipValue() throws(JSONError) { try skipValue(depth: 0) }
 
     private mutating func skipValue(depth: Int) throws(JSONError) {
@@ -141,7 +144,7 @@ package struct JSONReader {
         }
     }
 
-    /// - Parameter skip: passes over what stands between two commas.
+    /// - Parameter skip: Skips one array element or object field.
     private mutating func skipParts(
         depth: Int, end: UInt8, _ skip: (inout JSONReader) throws(JSONError) -> Void
     ) throws(JSONError) {
@@ -208,7 +211,7 @@ package struct JSONReader {
 
     // MARK: Strings
 
-    /// Reads a string. Lone surrogates and broken UTF-8 become U+FFFD, as in Go; control characters are refused.
+    /// Reads a string. Lone surrogates and invalid UTF-8 become U+FFFD, as in Go; control characters are rejected.
     package mutating func readString() throws(JSONError) -> String {
         guard take(UInt8(ascii: "\"")) else { throw fail("a string") }
         let start = offset
@@ -256,7 +259,7 @@ package struct JSONReader {
         {
             return scalar
         }
-        // Not a pair: what follows is read again by itself.
+        // Not a surrogate pair: rewind so that the second escape is parsed separately.
         offset = mark
         return replacement
     }
@@ -271,10 +274,10 @@ package struct JSONReader {
         return value
     }
 
-    // MARK: Text as it is
+    // MARK: Raw text
 
-    /// Reads one value of any type and gives its text without the blanks between tokens, and with Go's HTML escapes in
-    /// its strings, as Go marshals a `RawMessage`.
+    /// Reads one value of any type and returns its text without whitespace between tokens and with Go's HTML escapes in
+    /// strings, as Go marshals a `RawMessage`.
     package mutating func readCompact() throws(JSONError) -> [UInt8] {
         var text = JSONWriter()
         try copyValue(depth: 0, into: &text)

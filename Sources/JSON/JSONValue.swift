@@ -1,4 +1,5 @@
-/// A JSON document as Go's `encoding/json` sees it: numbers keep their text, members their order and repetitions.
+/// A JSON document with the semantics of Go's `encoding/json`. Numbers keep their original text, and objects keep field
+/// order and duplicate fields.
 public enum JSONValue: Sendable {
     case null
     case bool(Bool)
@@ -8,7 +9,7 @@ public enum JSONValue: Sendable {
     case array([JSONValue])
     case object([(String, JSONValue)])
 
-    /// Reads one document. Text after it, repair of anything, or nesting deeper than 512 levels is refused.
+    /// Parses one document. Throws on malformed input, trailing text or nesting deeper than 512 levels.
     public static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSONValue {
         var reader = JSONReader(bytes)
         let value = try reader.readValue()
@@ -16,15 +17,17 @@ public enum JSONValue: Sendable {
         return value
     }
 
-    /// Compact text with Go's escapes.
+    /// Returns the compact JSON text, escaped as Go does.
     public func serialized() -> [UInt8] {
         var writer = JSONWriter()
         writer.write(self)
         return writer.bytes
     }
 
-    /// The member that Go would decode into a field of this name: letter case is ignored, the last one wins, and a
-    /// `null` leaves an earlier one in place. Nil when this is no object or has no such member other than `null`.
+    /// Returns the value that Go would decode into a struct field named `name`.
+    ///
+    /// Matching ignores case, the last match wins, and a `null` does not override an earlier value. Returns nil if this
+    /// is not an object or has no non-null match.
     public func member(_ name: String) -> JSONValue? {
         guard case .object(let members) = self else { return nil }
         let found = members.last { member in
@@ -34,32 +37,32 @@ public enum JSONValue: Sendable {
         return found?.1
     }
 
-    /// The text of a string.
+    /// The string, or nil if this is another type.
     public var stringValue: String? {
         if case .string(let text) = self { return text }
         return nil
     }
 
-    /// A number as Go decodes it into `int`: whole, without fraction or exponent, within 64 bits.
+    /// The number as Go decodes it into `int`, or nil if it has a fraction or exponent or does not fit in 64 bits.
     public var int64Value: Int64? {
         if case .number(let text) = self { return Int64(text) }
         return nil
     }
 
-    /// A number as Go decodes it into `uint32`.
+    /// The number as Go decodes it into `uint32`, or nil if Go would reject it.
     public var uint32Value: UInt32? {
-        // Go's ParseUint takes no sign, not even that of -0.
+        // Go's ParseUint rejects any sign, even in -0.
         if case .number(let text) = self, !text.hasPrefix("-") { return UInt32(text) }
         return nil
     }
 
-    /// `true` or `false`.
+    /// The Boolean, or nil if this is another type.
     public var boolValue: Bool? {
         if case .bool(let value) = self { return value }
         return nil
     }
 
-    /// The elements of an array.
+    /// The array's elements, or nil if this is another type.
     public var arrayValue: [JSONValue]? {
         if case .array(let elements) = self { return elements }
         return nil
@@ -67,7 +70,7 @@ public enum JSONValue: Sendable {
 }
 
 extension JSONValue: Equatable {
-    /// Whether both are written alike: numbers by their text, texts by their octets, members in the same order.
+    /// Compares structurally: numbers by their text, strings by their bytes, and object fields in order.
     public static func == (a: JSONValue, b: JSONValue) -> Bool {
         switch (a, b) {
         case (.null, .null): return true
@@ -82,29 +85,29 @@ extension JSONValue: Equatable {
     }
 }
 
-/// Why text is not the JSON that was expected.
+/// An error in parsing JSON.
 public struct JSONError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// Byte offset of the place.
+    /// The byte offset of the error.
     public let offset: Int
-    /// What should have been there.
+    /// A description of what the parser expected at that offset.
     public let expected: String
 
     /// - Parameters:
-    ///   - offset: of the place, in bytes.
-    ///   - expected: what should have been there.
+    ///   - offset: The byte offset of the error.
+    ///   - expected: A description of what the parser expected at that offset.
     public init(offset: Int, expected: String) {
         self.offset = offset
         self.expected = expected
     }
 
-    /// The place, and what should have been there.
+    /// A message with the offset and what was expected there.
     public var description: String { "at byte \(offset): expected \(expected)" }
 }
 
-/// JSON text without a tree: compacting, and Go's matching of names.
+/// Utilities that work on JSON text without building a tree: compaction and Go's field name matching.
 package enum JSONText {
-    /// The document without blanks between its tokens and with Go's HTML escapes, as Go marshals a `RawMessage`;
-    /// refuses what is not JSON.
+    /// Returns the document without whitespace between tokens and with Go's HTML escapes, as Go marshals a
+    /// `RawMessage`. Throws if it is not valid JSON.
     package static func compact(_ bytes: [UInt8]) throws(JSONError) -> [UInt8] {
         var reader = JSONReader(bytes)
         let result = try reader.readCompact()
@@ -112,8 +115,8 @@ package enum JSONText {
         return result
     }
 
-    /// Whether Go decodes a member called `name` into the field `field` (ASCII): equal under simple case folding, which
-    /// also takes U+017F for s and U+212A for k.
+    /// Returns whether Go decodes the JSON field `name` into the struct field `field` (ASCII). Go uses simple case
+    /// folding, under which U+017F matches s and U+212A matches k.
     package static func matches(_ name: String, field: String) -> Bool {
         if same(name, field) { return true }
         var left = name.unicodeScalars.makeIterator()
@@ -127,7 +130,7 @@ package enum JSONText {
         }
     }
 
-    /// Whether two texts have the same bytes; `==` of `String` takes canonically equivalent ones as equal.
+    /// Compares two strings byte by byte. `String`'s `==` would treat canonically equivalent strings as equal.
     static func same(_ a: String, _ b: String) -> Bool { a.utf8.elementsEqual(b.utf8) }
 
     private static func fold(_ scalar: Unicode.Scalar) -> UInt32 {

@@ -1,6 +1,6 @@
 import Basics
 
-/// Writes JSON text as Go's `encoding/json` does: no blanks; `<`, `>`, `&`, U+2028 and U+2029 escaped.
+/// Writes JSON as Go's `encoding/json` does: without whitespace, and with `<`, `>`, `&`, U+2028 and U+2029 escaped.
 package struct JSONWriter {
     package private(set) var bytes: [UInt8] = []
 
@@ -31,12 +31,12 @@ package struct JSONWriter {
         }
     }
 
-    /// Text that is JSON already.
+    /// Appends text that is already valid JSON.
     package mutating func raw(_ text: String) { bytes.append(contentsOf: text.utf8) }
-    /// Bytes that are JSON already.
+    /// Appends bytes that are already valid JSON.
     package mutating func raw(_ text: [UInt8]) { bytes.append(contentsOf: text) }
 
-    /// A string with quotes and escapes.
+    /// Appends a quoted, escaped string.
     package mutating func string(_ text: String) {
         bytes.append(UInt8(ascii: "\""))
         for byte in text.utf8 {
@@ -56,12 +56,12 @@ package struct JSONWriter {
         bytes.append(UInt8(ascii: "\""))
     }
 
-    /// One byte of a string that needs no escape in JSON, but perhaps in HTML or JavaScript.
+    /// Appends a string byte that JSON does not require to be escaped, escaping it if HTML or JavaScript does.
     mutating func inString(_ byte: UInt8) {
         switch byte {
         case UInt8(ascii: "<"), UInt8(ascii: ">"), UInt8(ascii: "&"): escape(byte)
         case 0xa8 where endsWithLineMark, 0xa9 where endsWithLineMark:
-            // U+2028 and U+2029 end lines in JavaScript; two of their three bytes are written already.
+            // U+2028 and U+2029 are line terminators in JavaScript. Their first two bytes have already been written.
             bytes.removeLast(2)
             raw(byte == 0xa8 ? "\\u2028" : "\\u2029")
         default: bytes.append(byte)

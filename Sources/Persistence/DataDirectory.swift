@@ -1,7 +1,7 @@
 import RegistryStore
 import Synchronization
 
-/// Why a data directory cannot be used.
+/// An error that makes a data directory unusable.
 package struct DataDirectoryError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The file or directory.
     package let path: String
@@ -14,29 +14,29 @@ package struct DataDirectoryError: Error, Hashable, Sendable, CustomStringConver
     package var description: String { "\(path): \(reason); \(remedy)" }
 }
 
-/// The directory that keeps a registry over restarts, taken by this process alone until it is let go of.
+/// The directory in which the registry is persisted. It is locked exclusively until this object is released.
 ///
-/// | file | what |
-/// |---|---|
-/// | `registry.db`, `-wal`, `-shm` | the SQLite file, its log, and the log's index |
-/// | `lock` | locked by the process that uses the directory, and has its mark; then the seal of one that ended |
-/// | `registry.db-damaged-<time>` | a file that could not be read whole, with what its log had |
-/// | `discarded/<time>` | a data directory with the entries that replication discarded at that time |
-/// | `registry.db.new`, `registry.db.salvaged` | on the way to becoming `registry.db` |
+/// It contains:
+/// - `registry.db`, `-wal` and `-shm`: the SQLite database, its write-ahead log (WAL) and the WAL index.
+/// - `lock`: locked by the running process. It holds that process's marker, or the seal after a clean shutdown.
+/// - `registry.db-damaged-<time>`: a damaged database that was moved aside, with its WAL.
+/// - `discarded/<time>`: a data directory with the entries that replication discarded at that time.
+/// - `registry.db.new` and `registry.db.salvaged`: temporary files that are renamed to `registry.db`.
 package final class DataDirectory: Sendable {
     package let path: String
     private let lock: Mutex<OpenFile>
-    /// Whether the process before has ended in order and nobody has touched the file since: then it holds all that was
-    /// ever told. A backup that was put back does not.
+    /// Whether the previous process shut down cleanly and the database has not been modified since.
+    ///
+    /// If so, it contains every revision that clients have seen. False for a restored backup.
     package let wasSealed: Bool
 
     var file: String { path + "/registry.db" }
     private var newFile: String { file + ".new" }
     private var salvagedFile: String { file + ".salvaged" }
 
-    /// What was found damaged.
+    /// A report on a damaged database.
     package struct Damage: Sendable, Hashable, CustomStringConvertible {
-        /// Where the damaged file is now.
+        /// The path to which the damaged file was moved.
         package let movedTo: String
         package let problems: [String]
         package let entriesKept: Int
@@ -47,7 +47,7 @@ package final class DataDirectory: Sendable {
         }
     }
 
-    /// Makes the directory if need be, and takes it.
+    /// Creates the directory if necessary and locks it.
     package init(path: String) throws(DataDirectoryError) {
         self.path = path
         guard FileNames.makeFolder(path) else {
@@ -58,8 +58,8 @@ package final class DataDirectory: Sendable {
         let lock = try Self.takeLock(path)
         let seal = lock.text
         wasSealed = !seal.isEmpty && seal == Self.seal(of: path + "/registry.db")
-        // Before anything is told that the file may not hold: a power cut must not bring the seal back.
-        // On a full disk, removing the seal is enough; `takeAgain` writes the mark later.
+        // Remove the seal durably before clients can see unpersisted changes, so that a power failure cannot bring it
+        // back. On a full disk it is enough to empty the file; `takeAgain` writes the marker later.
         guard lock.replace(with: mark) || seal.isEmpty || lock.replace(with: "") else {
             throw DataDirectoryError(
                 path: path + Self.lockName, reason: "cannot be written: \(OpenFile.reason)",
@@ -68,7 +68,7 @@ package final class DataDirectory: Sendable {
         self.lock = Mutex(lock)
     }
 
-    /// What `lock` holds while this process uses the directory, so that it knows its own again.
+    /// The marker that this process writes to `lock`, so that it can recognise its own directory later.
     private let mark = "used by \(UInt64.random(in: 1 ... .max))"
     private static let lockName = "/lock"
 
@@ -86,15 +86,17 @@ package final class DataDirectory: Sendable {
         return lock
     }
 
-    /// Takes what has the directory's name now, when that is another one and is empty, or has come back. What another
-    /// process has kept there is not touched, whether that still runs or not.
+    /// Locks the directory again after it or its lock file was replaced.
     ///
-    /// - Parameter last: the file that this process has written last.
+    /// Succeeds if the directory at `path` has no database or belongs to this process. Throws if it holds another
+    /// process's data, whether or not that process is still running.
+    ///
+    /// - Parameter last: The database file that this process last wrote.
     func takeAgain(_ last: FileTrace?) throws(DataDirectoryError) {
         try lock.withLock { (lock) throws(DataDirectoryError) in
             let named = FileTrace(path + Self.lockName)
             if let named, lock.trace?.isSame(as: named) == true {
-                // There may have been no room for it.
+                // The disk may have been too full to write the marker earlier.
                 if lock.text != mark { _ = lock.replace(with: mark) }
                 return
             }
@@ -109,13 +111,13 @@ package final class DataDirectory: Sendable {
         }
     }
 
-    /// Notes that the file is closed and holds all that was told.
+    /// Records a clean shutdown: the database is closed and contains every revision that clients have seen.
     func seal() {
-        // Without it the next process takes this one's end for a crash, and leaves out some revisions.
+        // Failure is harmless: without a seal, the next process assumes a crash and skips some revisions.
         if let seal = Self.seal(of: file) { _ = lock.withLock { $0.replace(with: seal) } }
     }
 
-    /// Nil when there is no file, or when a part of it is in a log.
+    /// Returns the seal for a database file, or nil if the file is missing or its WAL is not empty.
     private static func seal(of file: String) -> String? {
         guard FileTrace(file + "-wal").map({ $0.octets == 0 }) ?? true else { return nil }
         return FileTrace(file)?.description
@@ -123,9 +125,9 @@ package final class DataDirectory: Sendable {
 
     // MARK: Opening
 
-    /// Opens the file, or makes it, and reads it. A damaged file is moved aside, and what could be read of it kept.
+    /// Opens or creates the database and reads it. A damaged file is moved aside after its readable rows are salvaged.
     ///
-    /// - Parameter reader: that of the registry which will have what is there.
+    /// - Parameter reader: The value reader of the registry that will load the entries.
     func open(
         for reader: ValueReader? = nil
     ) throws(DataDirectoryError) -> (file: RegistryFile, reading: FileReading, damage: Damage?) {
@@ -164,12 +166,12 @@ package final class DataDirectory: Sendable {
         return reading
     }
 
-    /// Opens the file as it is; nil when it is damaged.
+    /// Opens the database without reading its rows. Returns nil if it is damaged.
     func reopen(_ facts: KeptFacts) throws(SQLiteError) -> RegistryFile? {
         do throws(SQLiteError) {
             let database = try SQLiteDatabase(path: file, creating: false)
             try check(database)
-            // A start on a full disk could not do this.
+            // The upgrade is still pending if the server started on a full disk.
             try RegistryFile.upgrade(database)
             return try RegistryFile(database: database, facts: facts)
         } catch {
@@ -178,7 +180,7 @@ package final class DataDirectory: Sendable {
         }
     }
 
-    /// The log of the open file, and the disk knows where it is; nil when it is not there.
+    /// Opens the WAL and syncs the directory so that the WAL's directory entry is durable. Returns nil if either fails.
     func openLog() -> OpenFile? {
         guard let log = OpenFile(file + "-wal", creating: false), let directory = OpenFile(path, creating: false),
             directory.sync()
@@ -204,9 +206,9 @@ package final class DataDirectory: Sendable {
             outOfSpace: cause.kind == .full ? cause : nil)
     }
 
-    /// Files that are nobody's to repair.
+    /// The reasons for rejecting a database that is intact but must not be used or salvaged.
     private enum Refusal: String {
-        /// None of SQLite's.
+        /// A result code that SQLite never returns.
         private static let code: Int32 = -1
 
         case notOurs
@@ -229,15 +231,15 @@ package final class DataDirectory: Sendable {
         var error: SQLiteError { SQLiteError(code: Self.code, message: rawValue) }
     }
 
-    /// What is wrong with a file: what was found when it was read as far as it can be, or else why it could not be
-    /// opened before.
+    /// Returns the problems to report: those found while salvaging or, if there are none, the error from the first
+    /// attempt to open the file.
     static func told(_ problems: [String], first: String?) -> [String] {
         problems.isEmpty ? [first ?? "it could not be opened"] : problems
     }
 
-    /// Nil when the file is damaged.
+    /// Opens and reads the database. Returns nil if it is damaged.
     ///
-    /// - Parameter problem: why, unless it is known.
+    /// - Parameter problem: Set to the SQLite error that revealed the damage, unless it is already set.
     private func openSound(
         _ problem: inout String?, _ reader: ValueReader?
     ) throws(SQLiteError) -> (file: RegistryFile, reading: FileReading)? {
@@ -247,7 +249,7 @@ package final class DataDirectory: Sendable {
             try check(database)
             let reading = try database.readRegistry(for: reader)
             guard reading.problems.isEmpty else { return nil }
-            // Not before: a damaged file is moved aside as it was.
+            // Upgrade only after a successful read, so that a damaged file is moved aside unmodified.
             try RegistryFile.upgrade(database)
             return (try RegistryFile(database: database, facts: reading.facts), reading)
         } catch {
@@ -266,7 +268,7 @@ package final class DataDirectory: Sendable {
 
     // MARK: Damage
 
-    /// What can be read of the file.
+    /// Returns the readable part of a damaged database and the problems found.
     private func readDamaged() throws(SQLiteError) -> (FileReading, [String]) {
         guard size(of: file) != 0 else { return (FileReading(), ["registry.db is empty"]) }
         do throws(SQLiteError) {
@@ -278,8 +280,8 @@ package final class DataDirectory: Sendable {
         }
     }
 
-    /// Moves the damaged file aside and puts one with the sound part of it in its place. A crash at any point leaves
-    /// the one or the other.
+    /// Moves the damaged database aside and replaces it with one that holds the salvaged rows. A crash at any point
+    /// leaves one of the two.
     private func salvage(
         _ reading: FileReading, problems: [String]
     ) throws(SQLiteError) -> (file: RegistryFile, reading: FileReading, damage: Damage?) {
@@ -287,7 +289,7 @@ package final class DataDirectory: Sendable {
         try move(newFile, to: salvagedFile)
         let aside = freeName(file + "-damaged-" + Self.timeText())
         let isThere = exists(file)
-        // The file before its log: as long as it has its name, all of it can be read again.
+        // Move the database before its WAL: while it still has its name, a restart must be able to read both again.
         for suffix in ["", "-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
         try move(salvagedFile, to: file)
         let database = try SQLiteDatabase(path: file, creating: false)
@@ -296,16 +298,16 @@ package final class DataDirectory: Sendable {
         return (try RegistryFile(database: database, facts: reading.facts), reading, damage)
     }
 
-    /// Ends what a crash has interrupted.
+    /// Completes or rolls back a salvage that a crash interrupted.
     private func finishSalvage() throws(SQLiteError) {
         for suffix in ["", "-journal"] { FileNames.remove(newFile + suffix) }
         guard exists(salvagedFile) else { return }
         guard !exists(file) else {
-            // The damaged file is still there and is read again.
+            // The damaged file was not moved yet, so the salvage starts again.
             FileNames.remove(salvagedFile)
             return
         }
-        // SQLite would take the damaged file's log for that of the new one.
+        // Otherwise SQLite would apply the damaged file's WAL to the new database.
         let aside = freeName(file + "-damaged-" + Self.timeText())
         for suffix in ["-wal", "-shm"] where exists(file + suffix) { try move(file + suffix, to: aside + suffix) }
         try move(salvagedFile, to: file)
@@ -316,7 +318,7 @@ package final class DataDirectory: Sendable {
         try RegistryFile.create(path: path, content: content, facts: facts)
     }
 
-    /// Moves a file, and has the disk know where it is.
+    /// Renames a file and syncs the directory to make the rename durable.
     private func move(_ from: String, to: String) throws(SQLiteError) {
         guard FileNames.move(from, to: to) else {
             throw SQLiteError(code: 14, message: "cannot be moved to \(to): \(OpenFile.reason)")
@@ -332,10 +334,10 @@ package final class DataDirectory: Sendable {
 
     private func size(of path: String) -> Int? { FileTrace(path)?.octets }
 
-    /// The file that has the name now; nil without one.
+    /// The identity of the file currently named `registry.db`, or nil if there is none.
     var currentFile: FileTrace? { FileTrace(file) }
 
-    /// Whether the file is still the one that it was, whatever was written to it.
+    /// Returns whether `registry.db` is still the same file as `last`, regardless of its contents.
     func has(_ last: FileTrace?) -> Bool {
         guard let now = currentFile, let last else { return false }
         return now.isSame(as: last)
@@ -351,7 +353,7 @@ package final class DataDirectory: Sendable {
         return free
     }
 
-    /// The time in UTC as it stands in names of files: `20260131T235959Z`.
+    /// Returns the current UTC time in the format used in file names: `20260131T235959Z`.
     static func timeText() -> String {
         let seconds = RegistryClock.system.unixMilliseconds() / 1000
         return CivilTime(unixMilliseconds: seconds * 1000).rfc3339.filter { $0 != "-" && $0 != ":" }

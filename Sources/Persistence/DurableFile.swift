@@ -1,23 +1,23 @@
 import Glibc
 
-// SAFETY: paths are strings that live through the calls that read them; `status` is a local of the size that `stat`
-// fills; `write` reads at most as many bytes as the array has left, which lives through the call. The descriptor is
-// closed once, by `defer`.
+// SAFETY: path strings outlive the calls that read them. `status` is a local of the type that `stat` fills. `write`
+// reads only the remaining bytes of an array that outlives the call. The descriptor is closed once, by `defer`.
 
-/// Small files that are replaced as a whole.
+/// Replaces small files atomically and durably.
 package enum DurableFile {
-    /// A step that failed, in the system's words.
+    /// The step that failed, with the system's error message.
     package struct Failure: Error, CustomStringConvertible {
         package let description: String
 
         init(_ step: String) { description = "\(step): \(OpenFile.reason)" }
     }
 
-    /// Puts a new content in the place of a file's old one. Whoever reads sees the old one or the new one, also after a
-    /// power cut: the new file is on the disk before it takes the name. It has the old one's permissions and, where the
-    /// system allows it, its owner.
+    /// Atomically replaces the contents of a file.
     ///
-    /// - Parameter path: of a file that is there; no symbolic link, or that would be replaced.
+    /// The new file is synced before it is renamed, so readers see either the old or the new contents, even after a
+    /// power failure. It gets the old file's permissions and, where allowed, its owner.
+    ///
+    /// - Parameter path: The path of an existing file. A symbolic link would be replaced rather than followed.
     package static func replace(_ path: String, with bytes: [UInt8]) throws(Failure) {
         var status = stat()
         guard unsafe stat(path, &status) == 0 else { throw Failure(path) }
@@ -34,7 +34,7 @@ package enum DurableFile {
         let file = unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw Failure("cannot create a temporary file in its directory") }
         defer { close(file) }
-        // The group at least, where the owner may not be given away.
+        // If the owner cannot be changed, preserve at least the group.
         if fchown(file, old.st_uid, old.st_gid) != 0 { _ = fchown(file, uid_t.max, old.st_gid) }
         guard fchmod(file, old.st_mode & 0o7777) == 0 else { throw failed("chmod", leaving: path) }
         var done = 0

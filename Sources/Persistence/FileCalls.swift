@@ -1,14 +1,14 @@
 import Glibc
 
-// SAFETY: `open`, `stat`, `statvfs`, `mkdir`, `rename` and `unlink` read their paths, strings that live through the
-// call; `status` is a local of the type that the call fills. `pread` and `pwrite` get an array that lives through the
-// call, and its length. Descriptors are owned by `OpenFile` alone, which closes each once.
+// SAFETY: `open`, `stat`, `statvfs`, `mkdir`, `rename` and `unlink` only read their path strings, which outlive the
+// call. `status` is a local of the type that the call fills. `pread` and `pwrite` get an array that outlives the call,
+// and its length. Only `OpenFile` owns descriptors, and it closes each exactly once.
 
-/// A file that is open for its descriptor alone.
+/// An open file descriptor, which is closed on deinitialization.
 @safe package final class OpenFile: Sendable {
     private let descriptor: Int32
 
-    /// Nil with `errno` when it cannot be had.
+    /// Opens a file. Returns nil and sets `errno` on failure.
     package init?(_ path: String, creating: Bool) {
         descriptor = unsafe open(path, (creating ? O_RDWR | O_CREAT : O_RDONLY) | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { return nil }
@@ -16,26 +16,26 @@ import Glibc
 
     deinit { close(descriptor) }
 
-    /// Of the file itself, whatever has its name now.
+    /// The identity of the open file, even if it has since been renamed or replaced.
     var trace: FileTrace? { FileTrace(descriptor: descriptor) }
 
-    /// Takes the file for this process alone, until it is closed; false when another process has it.
+    /// Takes an exclusive lock until the file is closed. Returns false if another process holds the lock.
     func lock() -> Bool { flock(descriptor, LOCK_EX | LOCK_NB) == 0 }
 
-    /// Waits until the disk has what was written to the file, by whatever descriptor. False with `errno`.
+    /// Syncs the file's data, including writes through other descriptors. Returns false and sets `errno` on failure.
     package func sync() -> Bool { fdatasync(descriptor) == 0 }
 
-    /// The beginning of the file; empty when it cannot be read.
+    /// Returns up to `octets` bytes from the start of the file, or an empty array if it cannot be read.
     package func beginning(octets: Int) -> [UInt8] {
         var bytes = [UInt8](repeating: 0, count: octets)
         let count = unsafe bytes.withUnsafeMutableBytes { unsafe pread(descriptor, $0.baseAddress, $0.count, 0) }
         return Array(bytes.prefix(max(0, count)))
     }
 
-    /// A short text that is all there is in the file; empty when it cannot be read.
+    /// The first 256 bytes of the file as text. Empty if the file cannot be read.
     var text: String { String(decoding: beginning(octets: 256), as: UTF8.self) }
 
-    /// Puts a short text in the place of all that the file holds, and waits until the disk has it. False with `errno`.
+    /// Replaces the file's contents with a short text and syncs it. Returns false and sets `errno` on failure.
     func replace(with text: String) -> Bool {
         guard ftruncate(descriptor, 0) == 0 else { return false }
         let bytes = Array(text.utf8)
@@ -43,13 +43,13 @@ import Glibc
         return count == bytes.count && sync()
     }
 
-    /// The text of `errno` now.
+    /// The error message for the current `errno`.
     static var reason: String { unsafe String(cString: strerror(errno)) }
 }
 
-/// Files and folders by their names. What fails leaves its reason in `errno`.
+/// Path-based file system operations. Failures set `errno`.
 enum FileNames {
-    /// Makes a folder for this user alone, and those above it. One that is there stays as it is.
+    /// Creates a directory and its missing parents with mode 0700. An existing directory is left unchanged.
     static func makeFolder(_ path: String) -> Bool {
         if unsafe mkdir(path, 0o700) == 0 { return true }
         switch errno {
@@ -62,7 +62,7 @@ enum FileNames {
         }
     }
 
-    /// Gives a file another name, which must be free.
+    /// Renames a file. Fails if the destination exists.
     static func move(_ old: String, to new: String) -> Bool {
         guard FileTrace(new) == nil else {
             errno = EEXIST
@@ -81,10 +81,11 @@ enum FileNames {
     static func remove(_ path: String) { _ = unsafe unlink(path) }
 }
 
-/// What changes whenever somebody writes, moves or replaces a file, also when its times are put back. Of a link it is
-/// what stands behind it.
+/// A file's identity, size and ctime, from `stat`. Symbolic links are followed.
+///
+/// The value changes whenever the file is written, moved or replaced, even if its modification time is restored.
 package struct FileTrace: Hashable, Sendable, CustomStringConvertible {
-    /// What a path may lead to.
+    /// The file type.
     package enum Kind: String, Sendable {
         case file
         case folder = "a directory"
@@ -96,12 +97,12 @@ package struct FileTrace: Hashable, Sendable, CustomStringConvertible {
     package let kind: Kind
     package let octets: Int
     private let device: UInt64
-    /// Of its inode.
+    /// The inode number.
     let number: UInt64
     private let changedSeconds: Int
     private let changedNanoseconds: Int
 
-    /// Looks at a path without opening it; nil when it leads to nothing that this user may reach.
+    /// Calls `stat` on a path. Returns nil if it does not exist or is not accessible.
     package init?(_ path: String) {
         var status = stat()
         guard unsafe stat(path, &status) == 0 else { return nil }
@@ -130,7 +131,7 @@ package struct FileTrace: Hashable, Sendable, CustomStringConvertible {
         changedNanoseconds = status.st_ctim.tv_nsec
     }
 
-    /// Whether both are one file or folder, whatever was written to it in between.
+    /// Returns whether both refer to the same inode, regardless of changes to its contents.
     package func isSame(as other: FileTrace) -> Bool { device == other.device && number == other.number }
 
     package var description: String { "\(device) \(number) \(octets) \(changedSeconds) \(changedNanoseconds)" }

@@ -1,8 +1,8 @@
 package import RegistryStore
 
-/// Writes to a registry that is kept on a disk: each call returns when what it wrote is kept.
+/// A writer for a persistent registry. Each write returns only after it has been persisted.
 ///
-/// Heartbeats change nothing that is kept, wait for nothing, and go on while the disk fails.
+/// Heartbeats change no persisted state, so they never wait and still succeed while the disk is failing.
 package struct KeptWriter: RegistryWriter {
     private let registry: Registry
     private let durability: any RegistryDurability
@@ -16,7 +16,7 @@ package struct KeptWriter: RegistryWriter {
     package func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt {
         try await durability.waitForRoom()
         let receipt = try registry.apply(intents)
-        // An equal put too: what it found may not be kept yet.
+        // Wait even if the put changed nothing, because the existing value may not be persisted yet.
         if !durability.isSettled { try await durability.settle() }
         return receipt
     }

@@ -1,9 +1,9 @@
 import Logging
 import Synchronization
 
-/// SQLite's log: when it is synced, and when it is copied into the file.
+/// Syncing and checkpointing of SQLite's write-ahead log (WAL).
 extension RegistryKeeper {
-    /// Copies a long log into the file. Nobody waits then but who comes meanwhile.
+    /// Checkpoints the WAL if it has grown past the threshold. Only writes that arrive meanwhile are delayed.
     func shortenLog() {
         let failure = disk.withLock { disk -> SQLiteError? in
             guard let file = disk.file, file.logGrowth > settings.logBytesMax else { return nil }
@@ -12,17 +12,18 @@ extension RegistryKeeper {
                 lookAtLog(&disk)
                 return nil
             } catch {
-                // Another program is copying it. What is left is copied after the next group.
+                // Another program is checkpointing. The rest is checkpointed after the next group.
                 guard error.kind != .busy else { return nil }
                 logger.warning("failed to checkpoint the write-ahead log", metadata: ["reason": "\(error)"])
-                // The next copy would believe that the disk has what this one could not bring there.
+                // After an I/O error, the next checkpoint would wrongly assume that these pages reached the disk.
                 return error.kind == .full ? nil : error
             }
         }
         if let failure { fail(failure, isDoubtful: true) }
     }
 
-    /// A log that begins anew is used from its start again, which no other program that reads the file lets happen.
+    /// Records checkpoint statistics, and warns once if the WAL keeps growing because an external reader prevents it
+    /// from being reset.
     private func lookAtLog(_ disk: inout Disk) {
         let bytes = disk.file?.logBytes ?? 0
         state.withLock { state in
@@ -38,12 +39,12 @@ extension RegistryKeeper {
         disk.hasWarnedOfLog = isLong
     }
 
-    /// So many times the bytes from which on it is copied is a log that does not begin anew.
+    /// A WAL this many times larger than the checkpoint threshold is evidently not being reset.
     private static let longLogFactor = 4
 
-    /// Has the disk take the log; for `Sync.interval`.
+    /// Syncs the WAL to disk. Used with `Sync.interval`.
     func syncLog() {
-        // Groups go on while the disk works.
+        // Sync outside the lock, so that groups can be written meanwhile.
         guard let log = disk.withLock({ $0.log }) else { return }
         let isDue = state.withLock { state in
             defer { state.hasUnsynced = false }

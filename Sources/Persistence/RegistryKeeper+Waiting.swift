@@ -2,25 +2,25 @@ import Dispatch
 package import RegistryStore
 import Synchronization
 
-/// What a keeper has done.
+/// Persistence statistics.
 package struct KeeperCounts: Hashable, Sendable {
-    /// Groups written.
+    /// The number of groups committed.
     package var groups = 0
     package var rows = 0
-    /// Times that the disk was waited for.
+    /// The number of syncs to disk.
     package var syncs = 0
-    /// Times that the log was copied into the file.
+    /// The number of WAL checkpoints.
     package var checkpoints = 0
-    /// Groups that could not be written.
+    /// The number of groups that could not be written.
     package var failures = 0
-    /// Writes that waited for room.
+    /// The number of writes that waited for space in the journal.
     package var waitsForRoom = 0
-    /// Length of the log when it was copied into the file last.
+    /// The size of the WAL at the last checkpoint, in bytes.
     package var logBytes = 0
-    // Now:
-    /// Entries that wait to be written.
+    // Gauges:
+    /// The number of entries waiting to be written.
     package var waiting = 0
-    /// Those who wait for a group.
+    /// The number of callers waiting for a commit.
     package var waiters = 0
 
     package init() {}
@@ -48,7 +48,7 @@ extension RegistryKeeper: RegistryDurability {
 
     package func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void) {
         let isClosed = state.withLock { state in
-            // The group under way may have been taken before the write, the next one has it for sure.
+            // The group in progress may have been taken before this write, so wait for the next one.
             if !state.isClosed { state.waiters.append(Waiter(group: state.begun + 1, done: done)) }
             return state.isClosed
         }
@@ -57,7 +57,7 @@ extension RegistryKeeper: RegistryDurability {
 }
 
 extension RegistryKeeper {
-    /// What the keeper has done so far.
+    /// A snapshot of the statistics.
     package var counts: KeeperCounts {
         var counts = state.withLock { state in
             var counts = state.counts
@@ -68,11 +68,11 @@ extension RegistryKeeper {
         return counts
     }
 
-    /// Why nothing can be kept now; nil when all is well.
+    /// The reason why writes cannot be persisted at the moment, or nil if they can.
     package var failure: String? { state.withLock { $0.failure } }
 
-    /// Writes now and then what nobody waits for, and syncs the log, until the task is cancelled; then writes what is
-    /// left and closes the file.
+    /// Periodically writes the changes that no caller waits for, and syncs the WAL. When the task is cancelled, writes
+    /// the remaining changes and closes the database.
     package func run() async {
         var written = -1
         var lastSync = ContinuousClock.now
@@ -83,7 +83,8 @@ extension RegistryKeeper {
                 checkFile()
             }
             let position = registry.journalPosition
-            // Equal puts take numbers too, and a disk that failed is tried again.
+            // Write once a second even without changes: unchanged-value puts also use up revisions, and a failed disk
+            // must be retried.
             if position != written || isSecond {
                 written = position
                 if isSecond || failure == nil { schedule() }

@@ -5,16 +5,16 @@ package import Logging
 package import RegistryStore
 import Synchronization
 
-/// Keeps a registry on a disk: writes what changed in groups, each one transaction, and says when a write is safe.
+/// Persists a registry to disk with group commits, and notifies writers when their changes are durable.
 ///
-/// Whoever has applied a write and waits in `settle` is told when the group with it is in SQLite's log: then it
-/// survives the end of the process. With `Sync.always` the log was synced before, and it survives the loss of power;
-/// with `.interval` the log is synced once a second, so that this long may be lost to one. Writes that come while a
-/// group is written make the next one, so that a group is as large as the disk is slow.
+/// A caller of `settle` resumes once the group containing its write is in SQLite's write-ahead log (WAL), where it
+/// survives a process crash. With `Sync.always` the WAL is synced first, so the write also survives a power failure.
+/// With `.interval` the WAL is synced once a second, so a power failure can lose up to a second of writes. Writes that
+/// arrive during a commit form the next group, so a slower disk leads to larger groups.
 ///
-/// When the disk fails the registry refuses what would have to be kept (`unavailable`) and goes on with the rest:
-/// reads, DNS, heartbeats, equal puts, expiry. The group that failed is tried again every second; nothing that was
-/// acknowledged waits in it.
+/// If the disk fails, the registry rejects writes that need persisting with `unavailable`. Reads, DNS, heartbeats,
+/// unchanged-value puts and expiry continue. The failed group, which contains no acknowledged write, is retried every
+/// second.
 package final class RegistryKeeper: Sendable {
     /// When the log is synced, relative to the reply.
     package enum Sync: String, Sendable {
@@ -22,35 +22,36 @@ package final class RegistryKeeper: Sendable {
         case interval
     }
 
-    /// How the registry came back.
+    /// A summary of what was loaded at startup.
     package struct Start: Sendable {
         package let entries: Int
         package let tombstones: Int
-        /// Kept entries that found no room in the registry.
+        /// The number of persisted entries that did not fit within the registry's limits.
         package let refused: Int
         package let damage: DataDirectory.Damage?
-        /// The facts that the file had before.
+        /// The metadata that the file had before this start.
         package let facts: KeptFacts
     }
 
-    /// Bounds and times.
+    /// Limits and intervals.
     package struct Settings: Sendable {
         package var sync: Sync
-        /// Entries that wait to be written; doors wait for room beyond it.
+        /// The number of unwritten entries at which API writes start to wait.
         package var waitingMax = 65_536
-        /// Entries that wait at most, whoever wrote them: with more, all of the registry is written anew.
+        /// The hard limit on unwritten entries from any source. Above it, the whole registry is rewritten instead.
         package var notedMax = 1_048_576
-        /// Bytes of the log, as an estimate, from which on it is copied into the file.
+        /// The estimated WAL size, in bytes, that triggers a checkpoint.
         package var logBytesMax = 16 << 20
-        /// How often the log is synced with `Sync.interval`, and what waits without anybody waiting for it is written.
+        /// How often the WAL is synced with `Sync.interval`, and a failed disk is retried.
         package var syncPause: Duration = .seconds(1)
         package var groupPause: Duration = .milliseconds(100)
-        /// How long a group waits for others who write at the same time, with `Sync.interval`.
+        /// How long a commit is delayed to batch concurrent writes, with `Sync.interval`.
         package var gatheringMicroseconds: UInt32 = 100
-        /// How many revisions are reserved ahead, and how few may be left.
+        /// How many revisions are reserved at a time. More are reserved when fewer than `reservedLeft` remain.
         package var reservedAhead: Int64 = 200_000
         package var reservedLeft: Int64 = 100_000
-        /// How few are left when equal puts take no more while the disk fails. Expiry and other nodes' operations do.
+        /// The reserved revisions held back for expiry and replicated operations while the disk is failing.
+        /// Unchanged-value puts may not use them.
         package var reservedForOthers: Int64 = 10_000
 
         package init(sync: Sync) { self.sync = sync }
@@ -63,29 +64,29 @@ package final class RegistryKeeper: Sendable {
     let state = Mutex(State())
     /// Writes groups, one at a time.
     private let writing = DispatchQueue(label: "regdns.data.write")
-    /// Waits for the disk where groups do not.
+    /// Syncs the WAL in the background, with `Sync.interval`.
     let syncing = DispatchQueue(label: "regdns.data.sync")
     /// Held while a group is written.
     let disk: Mutex<Disk>
-    /// The journal's position up to which everything is kept.
+    /// The journal position up to which everything is persisted.
     private let keptPosition = Atomic<Int>(0)
-    /// The greatest revision that the file has reserved.
+    /// The highest revision reserved in the file.
     private let reserved: Atomic<Int64>
 
-    /// What only the writing queue needs.
+    /// The database and the state needed to write to it.
     struct Disk: Sendable {
         /// Nil after a failure, until it can be opened again.
         var file: RegistryFile?
-        /// The log, for syncs.
+        /// The WAL, opened separately for syncing.
         var log: OpenFile?
         /// The identity of the file.
         var trace: FileTrace?
         /// A group that could not be written.
         var unwritten: KeptGroup?
-        /// The disk has refused what the system had taken: after such an error Linux may take pages for written that
-        /// are not, so that nothing written before is sure.
+        /// Whether a sync has failed. Linux may then mark pages clean that never reached the disk, so nothing written
+        /// earlier can be trusted.
         var isDoubtful = false
-        /// The log has outgrown what is usual, and somebody was told.
+        /// Whether the warning about an oversized WAL has been logged.
         var hasWarnedOfLog = false
         var facts: KeptFacts
     }
@@ -93,42 +94,43 @@ package final class RegistryKeeper: Sendable {
     struct State {
         var isScheduled = false
         var isClosed = false
-        /// Nothing new is taken any more, whatever the disk does.
+        /// Whether shutdown has begun. Writes stay rejected even if the disk recovers.
         var isClosing = false
-        /// Groups begun.
+        /// The number of groups started.
         var begun = 0
         var waiters: [Waiter] = []
         /// Why the disk cannot be written; nil when it can.
         var failure: String?
-        /// The last group that had begun when the disk failed. That it was written tells nothing of the disk since.
+        /// The last group started before the disk failed. Its success does not show that the disk has recovered.
         var lastBeforeFailure = 0
-        /// Whether several waited for the last group.
+        /// Whether more than one caller waited for the previous group.
         var hadCompany = false
         var counts = KeeperCounts()
         var hasUnsynced = false
-        /// Of doors, to be written with the next group.
+        /// Changed API notes, to be written with the next group.
         var notes: [[UInt8]: [UInt8]?] = [:]
-        /// All that hold, also for a file that is made anew.
+        /// All current API notes, which are needed if the file has to be recreated.
         var allNotes: [[UInt8]: [UInt8]] = [:]
     }
 
     struct Waiter {
-        /// The group that has all that this one waits for.
+        /// The number of the group that this caller is waiting for.
         let group: Int
         let done: @Sendable (RegistryError?) -> Void
     }
 
-    /// Opens the directory's file and gives the registry what it holds. The registry must be new.
+    /// Opens the database in `directory` and loads it into `registry`, which must be new.
     ///
-    /// - Parameter layout: where keys of services lie, by which a file of another place is told.
+    /// - Parameter layout: The key prefix and domain of services. It is stored so that a changed layout can be
+    ///   detected.
     package static func open(
         _ directory: DataDirectory, registry: Registry, layout: String, settings: Settings, logger: Logger
     ) throws(DataDirectoryError) -> (keeper: RegistryKeeper, start: Start) {
         let (file, reading, damage, outOfSpace) = try directory.openOrRead(for: registry.reader)
         let isSound = damage == nil && reading.problems.isEmpty
         let isRenamed = reading.facts.node.map { $0 != registry.node } ?? false
-        // A process that was killed may have told more than it kept: the last changes, in so far as nobody waited for
-        // them, and equal puts. All of it is within what it had reserved.
+        // After a crash, clients may have seen revisions that were not persisted: unchanged-value puts, and recent
+        // changes that no caller waited for. All of them are within the reserved range, so skip past it.
         let refused = registry.restore(
             reading.content, history: isSound ? reading.history : nil, isRenamed: isRenamed,
             above: directory.wasSealed && isSound ? nil : reading.facts.reserved)
@@ -138,7 +140,7 @@ package final class RegistryKeeper: Sendable {
         // Without a trace, `reopen` salvages the file and writes the whole registry.
         let disk = Disk(file: nil, log: nil, trace: isSound ? directory.currentFile : nil, unwritten: nil, facts: facts)
         let keeper = RegistryKeeper(registry, directory, disk, reading.notes, settings, logger)
-        // A file that was made anew has them not.
+        // The salvaged file does not contain the notes.
         if damage != nil { keeper.writeAllNotes() }
         if let file { try keeper.begin(with: file) }
         if let outOfSpace { _ = keeper.finish(0, outOfSpace, isScheduled: false) }
@@ -168,7 +170,7 @@ package final class RegistryKeeper: Sendable {
         }
     }
 
-    /// Makes the file ready for groups.
+    /// Prepares the file for group commits.
     private func begin(with file: RegistryFile) throws(DataDirectoryError) {
         do {
             try file.prepareForGroups(syncsAlways: settings.sync == .always)
@@ -186,7 +188,8 @@ package final class RegistryKeeper: Sendable {
 
     // MARK: Revisions
 
-    /// Reserves revisions. To be called before any is shown. On a full disk, writes are refused until this succeeds.
+    /// Reserves revisions. Call it before exposing any revision to clients. On a full disk, writes are refused until
+    /// the reservation succeeds.
     package func reserve() throws(DataDirectoryError) {
         let error = disk.withLock { disk in write(&disk) }
         if let error, failure == nil { try tolerateFullDisk(error) }
@@ -203,13 +206,13 @@ package final class RegistryKeeper: Sendable {
         if revision > facts.reserved &- settings.reservedLeft { facts.reserved = revision &+ settings.reservedAhead }
     }
 
-    /// The last revision that an equal put may take while no more can be reserved. Those of a cluster follow the clock,
-    /// and so does the next process.
+    /// The highest revision that an unchanged-value put may use while no more can be reserved. There is no limit in a
+    /// cluster, where revisions follow the clock, also after a restart.
     private var equalPutsThrough: Int64 {
         registry.followsClock ? .max : reserved.load(ordering: .relaxed) &- settings.reservedForOthers
     }
 
-    /// The changes through a group's revision that the file does not have.
+    /// Returns the history after `known` and up to `revision`, which is not yet in the file.
     private func changes(through revision: Int64, after known: Int64?) -> [ChangesToKeep] {
         var parts: [ChangesToKeep] = []
         var known = known
@@ -221,7 +224,7 @@ package final class RegistryKeeper: Sendable {
         return parts
     }
 
-    /// Entries looked up while the store is locked.
+    /// The number of entries looked up per acquisition of the store's lock.
     private static let entriesAtOnce = 256
 
     private func entries(at places: [HistoryTable.Told]) -> [EntryNote] {
@@ -232,7 +235,7 @@ package final class RegistryKeeper: Sendable {
 
     // MARK: Groups
 
-    /// Has what waits written soon.
+    /// Schedules a group commit, unless one is already scheduled.
     func schedule() {
         let isNew = state.withLock { state in
             if state.isScheduled || state.isClosed { return false }
@@ -242,8 +245,9 @@ package final class RegistryKeeper: Sendable {
         if isNew { writing.async { self.writeGroups() } }
     }
 
-    /// Gives others who write at the same time a moment to join: a group costs as much as several writes. Who writes
-    /// alone waits for nobody, and a disk that is waited for gathers enough.
+    /// Waits briefly to batch concurrent writes, because a commit costs as much as several writes.
+    ///
+    /// A lone writer is not delayed. With `Sync.always`, the sync itself already batches enough.
     private func waitForOthers() {
         guard settings.sync == .interval, state.withLock({ $0.hadCompany || $0.waiters.count > 1 }) else { return }
         usleep(settings.gatheringMicroseconds)
@@ -262,8 +266,8 @@ package final class RegistryKeeper: Sendable {
         shortenLog()
     }
 
-    /// The number of the next group; nil: there is none any more. Only who has the disk begins one, so that it is known
-    /// which came before a failure.
+    /// Returns the number of the next group, or nil after closing. The caller must hold the `disk` lock, so that groups
+    /// are ordered with respect to failures.
     private func beginGroup() -> Int? {
         state.withLock { state in
             guard !state.isClosed else { return nil }
@@ -272,7 +276,7 @@ package final class RegistryKeeper: Sendable {
         }
     }
 
-    /// Writes what waits; nil when nothing was in the way.
+    /// Writes the pending changes. Returns the error, or nil on success.
     private func write(_ disk: inout Disk) -> SQLiteError? {
         do throws(SQLiteError) {
             if disk.file == nil { try reopen(&disk) }
@@ -291,16 +295,16 @@ package final class RegistryKeeper: Sendable {
             }
             return nil
         } catch {
-            // A full disk leaves the file as it is.
+            // A full disk leaves the file intact, so it can stay open.
             if error.kind != .full { (disk.file, disk.log) = (nil, nil) }
             if error.isUnsynced { disk.isDoubtful = true }
             return error
         }
     }
 
-    /// Writes all of the registry anew, to a log that begins anew, and waits for the disk.
+    /// Resets the WAL, rewrites the whole registry and syncs it.
     private func writeWhole(_ disk: inout Disk) throws(SQLiteError) {
-        // What is left of the log would be in front of the new group, which counts only if all before it is sound.
+        // Truncate the WAL first: recovery stops at the first invalid frame, so old frames could hide the new group.
         try disk.file?.shortenLog(truncating: true)
         registry.keepWhole()
         disk.unwritten = nil
@@ -309,7 +313,7 @@ package final class RegistryKeeper: Sendable {
             try write(group, &disk)
             guard disk.log?.sync() == true else { throw Self.unsynced }
         } catch {
-            // Taken from the journal, and not kept.
+            // The group was taken from the journal but not persisted, so request it again.
             registry.keepWhole()
             throw error
         }
@@ -350,7 +354,7 @@ package final class RegistryKeeper: Sendable {
         }
     }
 
-    /// Opens the file again after a failure. One that is gone or damaged is made anew of what the registry has.
+    /// Reopens the database after a failure. A missing or damaged file is recreated from the registry.
     private func reopen(_ disk: inout Disk) throws(SQLiteError) {
         do throws(DataDirectoryError) {
             try directory.takeAgain(disk.trace)
@@ -376,11 +380,11 @@ package final class RegistryKeeper: Sendable {
         disk.file = file
     }
 
-    /// Tells who waited for a group; false when there is more to do at once.
+    /// Records the result of a group and resumes its waiters. Returns false if other callers are still waiting.
     func finish(_ group: Int, _ error: SQLiteError?, isScheduled: Bool = true) -> Bool {
         let (ready, isDone, news) = state.withLock { state -> ([Waiter], Bool, News?) in
             var news: News?
-            // The registry hears of it under the lock: two threads' news may not overtake each other.
+            // Update the registry under the lock, so that failures and recoveries from two threads stay in order.
             if let error {
                 if state.failure == nil {
                     registry.refuseKeeping(Self.refusal("\(error)"), equalPutsThrough: equalPutsThrough)
@@ -433,16 +437,17 @@ package final class RegistryKeeper: Sendable {
 
     // MARK: The file
 
-    /// Looks whether the file is still the one that has its name.
+    /// Enters the failed state if `registry.db` was deleted or replaced.
     func checkFile() {
-        // Looked at under the lock: while this waits for a slow group, that one may open a file that has come back.
+        // Check under the lock, because a slow group in progress may reopen a file that has reappeared.
         let isSame = disk.withLock { $0.file == nil || directory.has($0.trace) }
         if !isSame { fail(SQLiteError(code: 14, message: "registry.db was deleted or replaced")) }
     }
 
-    /// Treats the file as one that cannot be written; it is opened again with the next group.
+    /// Marks the database as unwritable. The next group reopens it.
     ///
-    /// - Parameter isDoubtful: whether what was written before may not be on the disk: all of it is written anew.
+    /// - Parameter isDoubtful: Whether earlier writes may not have reached the disk, so that everything must be
+    ///   rewritten.
     func fail(_ error: SQLiteError, isDoubtful: Bool = false) {
         let group = disk.withLock { disk in
             disk.file = nil
@@ -453,10 +458,10 @@ package final class RegistryKeeper: Sendable {
         _ = finish(group, error, isScheduled: false)
     }
 
-    /// Writes what is left and closes the file. Nothing is kept afterwards.
+    /// Writes the remaining changes and closes the database. Nothing is persisted afterwards.
     func close() {
         writing.sync { writeGroups() }
-        // Nothing may be told any more that the file does not hold.
+        // From here on, clients must not see any revision that will not be in the file.
         state.withLock { state in
             state.isClosing = true
             registry.refuseKeeping(Self.stopping, equalPutsThrough: registry.revision)
@@ -467,9 +472,9 @@ package final class RegistryKeeper: Sendable {
             defer { state.waiters = [] }
             return state.waiters
         }
-        // Those who came after that group have no other.
+        // These callers arrived after the final group, so their writes will not be persisted.
         for waiter in late { waiter.done(Self.stopping) }
-        // One that began meanwhile must not find the file closed, and open it again.
+        // Wait for any group that started meanwhile, which would otherwise reopen the closed file.
         writing.sync {}
         let isWhole = disk.withLock { disk -> Bool in
             let isWhole = disk.unwritten == nil && disk.file?.history.through == registry.revision && isSettled

@@ -3,7 +3,7 @@ import JSON
 import NIOHTTP1
 import RegistryStore
 
-/// The services of a Consul agent; with a node of their own, its catalogue.
+/// Publishes services to a Consul agent, or to the catalog if they have their own node.
 package struct ConsulTarget: RegistryTarget {
     private let server: TargetServer
 
@@ -32,7 +32,7 @@ package struct ConsulTarget: RegistryTarget {
         return nil
     }
 
-    /// In the catalogue nobody runs checks: there the status is what was last said.
+    /// Returns a catalog registration. The catalog runs no checks, so the status stays as it was written.
     private func entry(_ service: PublishedService, _ node: PublishedService.Node, _ own: JSONValue) -> JSONValue {
         let check: [(String, JSONValue)] = [
             ("Node", .string(node.name)), ("CheckID", .string("service:\(service.key.id)")),
@@ -57,7 +57,7 @@ package struct ConsulTarget: RegistryTarget {
             let body = Self.place(node, [("ServiceID", .string(key.id))])
             _ = try await server.ask(.PUT, "/v1/catalog/deregister", .json(body))
         } else {
-            // Consul says with either status that it does not know the service.
+            // Consul responds with 200 or 404 for an unknown service.
             _ = try await server.ask(
                 .PUT, "/v1/agent/service/deregister/\(TargetServer.part(key.id))", accepting: [404])
         }
@@ -67,7 +67,7 @@ package struct ConsulTarget: RegistryTarget {
         Self.keys(try await server.askJSON("/v1/agent/services"))
     }
 
-    /// What is registered on a node of the catalogue.
+    /// Returns the services registered on a catalog node.
     package func registered(onNode name: String) async throws(TargetFault) -> [PublishedService.Key] {
         Self.keys(
             try await server.askJSON("/v1/catalog/node/\(TargetServer.part(name))", accepting: [404])?
@@ -82,12 +82,12 @@ package struct ConsulTarget: RegistryTarget {
     }
 }
 
-/// Consul's key-value store: `PATH/SERVICE/ID` is `ADDRESS:PORT`.
+/// Publishes services to Consul KV: `PATH/SERVICE/ID` is set to `ADDRESS:PORT`.
 package struct ConsulKeyTarget: RegistryTarget {
     private let server: TargetServer
     private let path: String
 
-    /// - Parameter path: the folder; slashes at its ends mean nothing.
+    /// - Parameter path: The key prefix. Leading and trailing slashes are ignored.
     package init(_ server: TargetServer, path: String) {
         self.server = server
         self.path = path

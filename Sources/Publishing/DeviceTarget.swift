@@ -2,12 +2,12 @@ import Catalogs
 import RegistryStore
 import Synchronization
 
-/// Devices in a Consul, as RackHD's `registry` writes them: each is a node of the catalogue with its services, and one
-/// of each service is registered at the agent as well, where its API is checked.
+/// Publishes SSDP devices to Consul as RackHD's `registry` does. Each device is a catalog node with its services. One
+/// instance of each service is also registered at the agent, which checks its API.
 package final class DeviceTarget: RegistryTarget {
     private let consul: ConsulTarget
     private let datacenter: String
-    /// The devices that have a service, the last one registered last: that is the agent's.
+    /// The devices of each service in registration order. The last one is registered at the agent.
     private let devices = Mutex<[String: [PublishedService]]>([:])
 
     package init(_ consul: ConsulTarget, datacenter: String) {
@@ -15,7 +15,7 @@ package final class DeviceTarget: RegistryTarget {
         self.datacenter = datacenter
     }
 
-    /// Ids name the device.
+    /// IDs include the device, so they are unique.
     package var knowsByIDAlone: Bool { true }
 
     package func greet() async throws(TargetFault) { try await consul.greet() }
@@ -48,7 +48,7 @@ package final class DeviceTarget: RegistryTarget {
         devices.withLock { $0[key.service] = rest.isEmpty ? nil : rest }
     }
 
-    /// Devices of others are none of this one's business.
+    /// Always empty, so that devices published by others are never removed.
     package func registered() async throws(TargetFault) -> [PublishedService.Key] { [] }
 
     private func onNode(_ service: PublishedService) -> PublishedService {

@@ -3,20 +3,20 @@ import JSON
 import NIOHTTP1
 import RegistryStore
 
-/// Keys of etcd's v2 API: `PATH/SERVICE/ID` is `ADDRESS:PORT`, or what SkyDNS reads.
+/// Publishes services through etcd's v2 API: `PATH/SERVICE/ID` is set to `ADDRESS:PORT` or to a SkyDNS record.
 package struct EtcdTarget: RegistryTarget {
     private let server: TargetServer
     private let path: String
     private let isForSkyDNS: Bool
 
-    /// - Parameter path: the folder; slashes at its ends mean nothing.
+    /// - Parameter path: The key prefix. Leading and trailing slashes are ignored.
     package init(_ server: TargetServer, path: String) {
         self.server = server
         self.path = path
         isForSkyDNS = false
     }
 
-    /// Instances get the name `ID.SERVICE.DOMAIN` in a SkyDNS that reads there.
+    /// Writes SkyDNS records, which resolve as `ID.SERVICE.DOMAIN`.
     package init(_ server: TargetServer, skyDNSDomain domain: String) {
         self.server = server
         path = (["skydns"] + domain.split(separator: ".").reversed().map(String.init)).joined(separator: "/")
@@ -67,7 +67,7 @@ extension PublishedService {
 }
 
 extension PublishedService.Key {
-    /// Reads the path of a key in a folder: `FOLDER/SERVICE/ID`; nil for one that is elsewhere or is none of a service.
+    /// Parses a key of the form `FOLDER/SERVICE/ID`. Returns nil for any other key.
     init?(_ path: String, below folder: String) {
         let (parts, start) = (path.split(separator: "/"), folder.split(separator: "/"))
         guard parts.count > start.count + 1, parts.starts(with: start), let id = parts.last else { return nil }

@@ -3,7 +3,7 @@ import JSON
 import RegistryStore
 
 extension PublishedService {
-    /// What a source has found. Nil for something without an instance.
+    /// Converts a discovered registration. Returns nil if it has no instance.
     package init?(_ item: CatalogItem) {
         guard let instance = item.registration.instance else { return nil }
         let mark = instance.endpoint.lastIndex(of: ":") ?? instance.endpoint.endIndex

@@ -1,8 +1,8 @@
 package import Catalogs
 
-/// An instance of a service, as it is written to a registry elsewhere.
+/// An instance to write to a remote registry.
 package struct PublishedService: Hashable, Sendable {
-    /// By what a registry finds it again.
+    /// Identifies the instance in the remote registry.
     package struct Key: Hashable, Comparable, Sendable {
         package let service: String
         package let id: String
@@ -15,11 +15,11 @@ package struct PublishedService: Hashable, Sendable {
         package static func < (a: Key, b: Key) -> Bool { (a.service, a.id) < (b.service, b.id) }
     }
 
-    /// A machine or device that Consul knows by itself, beside its own nodes.
+    /// An external node in Consul's catalog: a machine or device without an agent.
     package struct Node: Hashable, Sendable {
         package let name: String
         package let address: String
-        /// Empty: that of the server.
+        /// Empty selects the server's datacenter.
         package let datacenter: String
 
         package init(name: String, address: String, datacenter: String = "") {
@@ -34,16 +34,17 @@ package struct PublishedService: Hashable, Sendable {
     package var address: String
     package var port: Int
     package var tags: [String]
-    /// What else is said of it, by name.
+    /// The instance's metadata.
     package var attributes: [String: String]
     /// `tcp` or `udp`.
     package var transport = "tcp"
-    /// Whether it is registered and not to be used. Consul, etcd and SkyDNS have no word for that.
+    /// Whether the instance is registered but must not be used. The Consul, etcd and SkyDNS targets cannot represent
+    /// this.
     package var isOutOfService = false
     package var check: ServiceCheck?
-    /// Seconds that it stays without being refreshed; nil: until it is taken out, or as long as the registry likes.
+    /// The lease in seconds; nil uses the registry's default, which may be permanent.
     package var lease: Int?
-    /// For Consul alone; nil: it runs on the node of the agent that is asked.
+    /// The Consul catalog node; nil registers the service at the agent. Other targets ignore it.
     package var node: Node?
 
     package init(

@@ -3,20 +3,21 @@ package import Catalogs
 package import Logging
 import Synchronization
 
-/// Writes what a source of services lists to a registry elsewhere, for as long as it runs.
+/// Keeps a remote registry in sync with a source.
 ///
-/// `PublisherCore` says what is to be written; this is what follows the source, waits, and asks the registry. While the
-/// registry is away it is tried again for ever, and then gets everything anew, since it may have lost it.
+/// `PublisherCore` decides what to write; this type runs the timers and the I/O. An unreachable registry is retried
+/// indefinitely. When it is back, everything is written again, since it may have lost its data.
 package final class Publisher: Sendable {
     package struct Rules: Sendable {
-        /// Seconds that a registration lives without being refreshed; nil: as the registry likes.
+        /// The lease in seconds; nil uses the registry's default.
         package var lease: Int?
-        /// Between two refreshes; nil: a third of the lease.
+        /// The interval between refreshes; nil means a third of the lease.
         package var renewal: Duration?
-        /// After so long all is listed and written again; nil: it is only listed again, every ten minutes.
+        /// The interval at which everything is listed and written again. If nil, the source is only listed again, every
+        /// ten minutes.
         package var resync: Duration?
-        /// Picks, knowing what the source lists, which registrations of the registry are left of things that are gone.
-        /// They are taken out after each list. Nil: none.
+        /// Given the listing, returns a predicate for stale registrations in the registry, which are removed after each
+        /// listing. Nil removes nothing.
         package var leftovers: (@Sendable ([CatalogItem]) -> @Sendable (_ service: String, _ id: String) -> Bool)?
 
         package init() {}
@@ -25,14 +26,14 @@ package final class Publisher: Sendable {
     private struct State: Sendable {
         var core: PublisherCore
         var readings: [String: CatalogReading] = [:]
-        /// What was complained of, so that it is told once.
+        /// The current warnings, so that each is logged only once.
         var complaints: Set<String> = []
-        /// Whether there was a list since the registry was last looked through for leftovers.
+        /// Whether a listing has arrived since stale registrations were last removed.
         var hasNewList = false
         var pauses = RetryPauses(first: 250, longest: 30_000, goodUse: 1)
-        /// When it is looked at next whether the registry still has what no refresh keeps there.
+        /// When to next verify that the registry still has the registrations without a lease.
         var nextLook = ContinuousClock.now + Publisher.look
-        /// Until when the registry is left alone; nil: it answers.
+        /// When to retry the registry; nil while it is reachable.
         var awayUntil: ContinuousClock.Instant?
     }
 
@@ -41,14 +42,14 @@ package final class Publisher: Sendable {
     private let follow: @Sendable (Publisher) async -> CatalogFault?
     private let logger: Logger
     private let state: Mutex<State>
-    /// Ends a wait of the writer. Any number of wishes are one.
+    /// Wakes the write loop. Pending wake-ups are coalesced.
     private let wishes: AsyncStream<Void>
     private let wish: AsyncStream<Void>.Continuation
     private let start = ContinuousClock.now
 
     private static let relist: Duration = .seconds(600)
     private static let look: Duration = .seconds(30)
-    /// Between two looks at what is due.
+    /// The interval between checks for due work.
     private static let step: Duration = .milliseconds(250)
 
     package init<Source: CatalogSource>(
@@ -71,7 +72,7 @@ package final class Publisher: Sendable {
         }
     }
 
-    /// Runs until the task is cancelled. What is registered stays.
+    /// Runs until the task is cancelled. Registrations are not removed.
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.followSource() }
@@ -102,13 +103,13 @@ package final class Publisher: Sendable {
         }
     }
 
-    /// Follows the source until it is to be listed anew (nil), or breaks.
+    /// Follows the source until it fails, or returns nil when the next full listing is due.
     private func session() async -> CatalogFault? {
         let time = rules.resync ?? Self.relist
         return await withTaskGroup(of: CatalogFault?.self) { group in
             group.addTask {
                 if let fault = await self.follow(self) { return fault }
-                // It has told all.
+                // The source finished its listing and has no event stream.
                 try? await Task.sleep(for: time)
                 return nil
             }
@@ -150,7 +151,7 @@ package final class Publisher: Sendable {
 
     private var now: Int64 { Int64((ContinuousClock.now - start) / .milliseconds(1)) }
 
-    /// Writes what the registry lacks.
+    /// Performs the pending writes.
     private func settle() async {
         do throws(TargetFault) {
             try await lookAfterPermanent()
@@ -175,7 +176,7 @@ package final class Publisher: Sendable {
         if isBack { logger.info("the registry is reachable again") }
     }
 
-    /// Renews leases by one request, where the registry knows such, and gives the steps that are left.
+    /// Renews leases in one request if the registry supports that. Returns the remaining steps.
     private func renewTogether(_ steps: [PublisherCore.Step]) async throws(TargetFault) -> [PublisherCore.Step] {
         let services = steps.compactMap(\.renewed)
         guard services.count > 1 else { return steps }
@@ -187,7 +188,7 @@ package final class Publisher: Sendable {
         }
     }
 
-    /// Finds out whether a registry that was never away for us has lost something, as when it has started again.
+    /// Detects registrations that the registry lost without an observed outage, for example in a quick restart.
     private func lookAfterPermanent() async throws(TargetFault) {
         let isDue = state.withLock { state in
             guard state.awayUntil == nil, state.nextLook <= .now else { return false }
@@ -217,7 +218,7 @@ package final class Publisher: Sendable {
         }
     }
 
-    /// A service whose check the registry refuses is better there without it than not at all.
+    /// Registers a service. If the registry rejects its check, registers it without the check.
     private func register(_ service: PublishedService) async throws(TargetFault) -> Int? {
         var lease: Int?
         do throws(TargetFault) {
@@ -261,7 +262,7 @@ package final class Publisher: Sendable {
 }
 
 extension PublisherCore.Step {
-    /// The service whose lease is to begin anew.
+    /// The service to refresh; nil for other steps.
     fileprivate var renewed: PublishedService? {
         if case .refresh(let service) = self { service } else { nil }
     }

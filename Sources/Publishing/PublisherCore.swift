@@ -1,5 +1,5 @@
-/// What a registry elsewhere should have, what it was given, and so what is left to do. Pure: lists, outcomes and the
-/// time go in. Times are milliseconds.
+/// Tracks the desired and the written state of a remote registry, and computes the remaining steps. It does no I/O:
+/// listings, results and the time in milliseconds are inputs.
 struct PublisherCore: Sendable {
     enum Step: Hashable, Sendable {
         case register(PublishedService)
@@ -9,7 +9,7 @@ struct PublisherCore: Sendable {
 
     private struct Written: Sendable {
         let service: PublishedService
-        /// Between two refreshes, and when the next one is due; nil: it has no lease.
+        /// The interval between refreshes; nil without a lease. `due` is the time of the next one.
         let pause: Int64?
         var due: Int64?
         /// Whether the registry may have lost it.
@@ -21,11 +21,11 @@ struct PublisherCore: Sendable {
         let until: Int64
     }
 
-    /// What a registry has refused is tried again after so long.
+    /// The delay before retrying a registration that the registry rejected.
     private static let refusalTime: Int64 = 600_000
 
     let knowsByIDAlone: Bool
-    /// Between two refreshes; nil: a third of the lease.
+    /// The interval between refreshes; nil means a third of the lease.
     let renewal: Int64?
 
     private var wanted: [PublishedService.Key: PublishedService] = [:]
@@ -37,40 +37,40 @@ struct PublisherCore: Sendable {
         self.renewal = renewal
     }
 
-    /// By what the registry finds a registration.
+    /// Returns the key by which the registry identifies a registration.
     private func place(_ key: PublishedService.Key) -> PublishedService.Key {
         knowsByIDAlone ? PublishedService.Key(service: "", id: key.id) : key
     }
 
-    /// Takes the list of all that should be there. Of those that the registry cannot tell apart the first one counts.
+    /// Sets the desired registrations. If several have the same key in the registry, the first wins.
     mutating func want(_ services: [PublishedService]) {
         wanted = Dictionary(services.map { (place($0.key), $0) }) { first, _ in first }
         refusals = refusals.filter { wanted[$0.key] == $0.value.service }
     }
 
-    /// Whether an entry of the registry stands for something that should be there.
+    /// Whether a key in the registry belongs to a desired registration.
     func wants(_ key: PublishedService.Key) -> Bool { wanted[place(key)] != nil }
 
-    /// The registry may have lost all that it was given.
+    /// Marks all registrations as possibly lost, so that they are written again.
     mutating func doubt() { for key in written.keys { written[key]?.isDoubtful = true } }
 
-    /// What the registry has is known now: all else that it was given, it has lost.
+    /// Takes the registry's actual keys and marks the missing registrations as lost.
     mutating func see(_ keys: [PublishedService.Key]) {
         let present = Set(keys.map(place))
         for key in written.keys where !present.contains(key) { written[key]?.isDoubtful = true }
     }
 
-    /// Whether something is written that no refresh looks after.
+    /// Whether any written registration has no lease, and so is never refreshed.
     var hasPermanent: Bool { written.values.contains { $0.pause == nil } }
 
-    /// What comes first stands first: what is new comes before what goes, so that a service that moves is never without
-    /// an instance.
+    /// Returns the pending steps in order. Registrations come before removals, so a service that moves always has an
+    /// instance.
     func steps(now: Int64) -> [Step] {
         var steps: [Step] = []
         for (place, service) in wanted.sorted(by: { $0.key < $1.key }) {
             if let refusal = refusals[place], refusal.until > now { continue }
             guard let known = written[place], known.service == service, !known.isDoubtful else {
-                // A registry may keep what an old check has said.
+                // Deregister first, because the registry may retain the old check's status.
                 if let old = written[place]?.service, old.check != service.check { steps.append(.deregister(old)) }
                 steps.append(.register(service))
                 continue
@@ -81,12 +81,12 @@ struct PublisherCore: Sendable {
         return steps + gone.map { .deregister($0.value.service) }
     }
 
-    /// - Parameter lease: the one that the registry gave, in seconds, when it was not the one asked for.
+    /// - Parameter lease: The granted lease in seconds, if it differs from the requested one.
     mutating func done(_ step: Step, lease: Int? = nil, now: Int64) {
         switch step {
         case .register(let service):
             let seconds = lease ?? service.lease
-            // A lease that is not the one asked for has a pace of its own.
+            // The configured interval does not apply to a lease that differs from the requested one.
             let pause = seconds.map { lease == nil ? renewal ?? $0.thirdInMilliseconds : $0.thirdInMilliseconds }
             written[place(service.key)] = Written(service: service, pause: pause, due: pause.map { now + $0 })
             refusals[place(service.key)] = nil
@@ -98,7 +98,7 @@ struct PublisherCore: Sendable {
         }
     }
 
-    /// The registry will not do it, whenever it is asked.
+    /// Records that the registry rejected a step.
     mutating func refused(_ step: Step, now: Int64) {
         switch step {
         case .register(let service), .refresh(let service):
@@ -109,6 +109,6 @@ struct PublisherCore: Sendable {
 }
 
 extension Int {
-    /// The time between two refreshes of a lease of so many seconds: two attempts may fail.
+    /// The refresh interval for a lease of this many seconds. A third allows two attempts to fail.
     fileprivate var thirdInMilliseconds: Int64 { Int64(self) * 1000 / 3 }
 }

@@ -4,7 +4,7 @@ import JSON
 import NIOHTTP1
 import RegistryStore
 
-/// A regdns, by its own API (that of Amalgam8's registry), with heartbeats.
+/// Publishes services to regdns through its HTTP API (Amalgam8's), with heartbeats.
 package struct RegdnsTarget: RegistryTarget {
     private let server: TargetServer
 
@@ -49,7 +49,7 @@ package struct RegdnsTarget: RegistryTarget {
             let ids = JSONValue.array(part.map { .string($0.key.id) })
             let body = TargetServer.Body.json(.object([("ids", ids)]))
             let reply = try await server.ask(.POST, "/api/v1/heartbeats", body, accepting: [404])
-            // An earlier version knows no lists.
+            // Older servers do not support batched heartbeats.
             if let gone = (try? JSONValue.parse(reply.body))?.member("gone")?.arrayValue {
                 let lost = Set(gone.compactMap(\.stringValue))
                 left += part.filter { lost.contains($0.key.id) }
@@ -60,7 +60,7 @@ package struct RegdnsTarget: RegistryTarget {
         return left
     }
 
-    /// As many as a server takes.
+    /// The most IDs that a server accepts in one batch.
     private static let togetherMax = 1000
 
     package func deregister(

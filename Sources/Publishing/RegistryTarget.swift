@@ -1,40 +1,40 @@
-/// A registry elsewhere that services are written to.
+/// A remote registry that services are published to.
 ///
-/// What is to be written when, and what is done while the registry is away, is the same for all of them. So each call
-/// is made once: it succeeds, or throws a `TargetFault`.
+/// `Publisher` handles scheduling and retries for all targets, so each call makes one attempt: it succeeds or throws a
+/// `TargetFault`.
 package protocol RegistryTarget: Sendable {
-    /// Finds out whether the registry answers.
+    /// Checks that the registry responds.
     func greet() async throws(TargetFault)
 
-    /// Writes an instance over whatever the registry has by its key.
+    /// Creates or replaces an instance.
     ///
-    /// - Returns: the lease that the registry gave it, in seconds, when it was not the one asked for.
+    /// - Returns: The granted lease in seconds, if it differs from the requested one.
     func register(_ service: PublishedService) async throws(TargetFault) -> Int?
 
-    /// Lets the lease of an instance begin anew, and registers it again where the registry has lost it. Does nothing in
-    /// registries without leases.
+    /// Renews an instance's lease, and registers it again if the registry has lost it. Does nothing in registries
+    /// without leases.
     func refresh(_ service: PublishedService) async throws(TargetFault)
 
-    /// Does so for several by one request, where the registry knows such.
+    /// Renews several leases in one request, if the registry supports that.
     ///
-    /// - Returns: those that are left to be refreshed one by one.
+    /// - Returns: The services that must still be refreshed individually.
     func refreshTogether(_ services: [PublishedService]) async throws(TargetFault) -> [PublishedService]
 
-    /// Takes an instance out. That it is not there is no fault.
+    /// Removes an instance. It is not an error if it does not exist.
     ///
-    /// - Parameter node: the one that it was registered on, for Consul.
+    /// - Parameter node: The Consul catalog node that it was registered on.
     func deregister(_ key: PublishedService.Key, on node: PublishedService.Node?) async throws(TargetFault)
 
-    /// What is registered there, by anybody: whoever asks knows his own by their ids.
+    /// Returns all registrations, including those of other clients. Callers recognize their own by ID.
     func registered() async throws(TargetFault) -> [PublishedService.Key]
 
-    /// Whether an id is one registration, whatever its service is called. Otherwise each service has ids of its own.
+    /// Whether IDs are unique across all services rather than within one service.
     var knowsByIDAlone: Bool { get }
 
-    /// Whether it can have instances that are registered and not to be used.
+    /// Whether the registry can mark an instance as out of service.
     var knowsOutOfService: Bool { get }
 
-    /// Seconds that instances live there when nobody asks for anything else; nil: for ever.
+    /// The default lease in seconds; nil if registrations are permanent.
     var usualLease: Int? { get }
 }
 
@@ -48,17 +48,17 @@ extension RegistryTarget {
     }
 }
 
-/// Why a registry has not done what it was asked for.
+/// A failed request to a remote registry.
 package struct TargetFault: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Kind: Sendable {
-        /// It cannot be reached, or can do nothing now: it is asked again later.
+        /// The registry is unreachable or temporarily unavailable, so the request is retried.
         case away
-        /// It will not do this, whenever it is asked.
+        /// The registry rejected the request and would do so again.
         case refused
     }
 
     package let kind: Kind
-    /// Names the registry.
+    /// The message, which includes the registry's address.
     package let reason: String
 
     package init(_ kind: Kind, _ reason: String) {

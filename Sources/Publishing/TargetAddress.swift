@@ -1,9 +1,9 @@
 package import HTTPClient
 package import TLS
 
-/// Which registry is written to, in the words of Registrator's users: `consul://10.0.0.1:8500`.
+/// A registry URL in Registrator's format, such as `consul://10.0.0.1:8500`.
 package struct TargetAddress: Hashable, Sendable {
-    /// Where services stand there.
+    /// How services are stored in the registry.
     private enum Layout: Hashable, Sendable {
         case consul
         case consulKeys(folder: String)
@@ -12,13 +12,13 @@ package struct TargetAddress: Hashable, Sendable {
         case regdns
     }
 
-    /// What is wrong with a text, and what to write instead.
+    /// Why a URL is invalid, and how to fix it.
     package struct Problem: Error, Hashable, Sendable {
         package let why: String
         package let remedy: String
     }
 
-    /// The port where a kind of registry listens, and the setting by which a regdns listens there.
+    /// A registry's default port, and the flag that makes regdns listen on it.
     private struct Usual {
         let port: Int
         let setting: String
@@ -26,16 +26,16 @@ package struct TargetAddress: Hashable, Sendable {
 
     package private(set) var origin: HTTPOrigin
     private let layout: Layout
-    /// How a regdns is made to listen where this address leads when it names no host; nil when it names one.
+    /// The flag that makes a local regdns listen at the default address; nil if the URL names a host or a socket.
     package let settingOfRegdns: String?
 
-    /// Whether a regdns is spoken to by its own API.
+    /// Whether the target is regdns's own HTTP API.
     package var isRegdns: Bool { layout == .regdns }
 
     private static let consul = Usual(port: 8500, setting: "--http 127.0.0.1:8500")
     private static let etcd = Usual(port: 4001, setting: "--etcd 127.0.0.1:4001")
     private static let regdns = Usual(port: 8080, setting: "--http 127.0.0.1:8080")
-    /// How an address of each kind looks.
+    /// The supported URL formats.
     package static let forms = [
         "consul://HOST:PORT", "consul-tls://HOST:PORT", "consul-unix:///SOCKET", "consulkv://HOST:PORT/PREFIX",
         "consulkv-unix:///SOCKET:/PREFIX", "etcd://HOST:PORT/PREFIX", "skydns2://HOST:PORT/DOMAIN",
@@ -85,7 +85,7 @@ package struct TargetAddress: Hashable, Sendable {
         settingOfRegdns = setting
     }
 
-    /// - Parameter rest: `///run/consul.sock`, and behind a colon the folder of keys.
+    /// - Parameter rest: The text after the scheme: `///run/consul.sock`, followed by `:/PREFIX` for Consul KV.
     private init(socket rest: Substring, hasKeys: Bool) throws(Problem) {
         let path = rest.hasPrefix("//") ? rest.dropFirst(2) : rest
         let parts = path.split(separator: ":", maxSplits: 1)
@@ -105,7 +105,7 @@ package struct TargetAddress: Hashable, Sendable {
         let authority = rest.hasPrefix("//") ? named.prefix { $0 != "/" } : named.prefix(0)
         let path = named[authority.endIndex...]
         let scheme = isSecure ? "https://" : "http://"
-        // Whoever leaves the port out means the usual one of the registry, and not that of the web.
+        // The default port is the registry's, not 80 or 443.
         let hasPort = authority.drop { $0 != "]" }.contains(":") || !authority.contains("]") && authority.contains(":")
         let host = authority.isEmpty ? "127.0.0.1" : authority
         guard path.isEmpty || path.hasPrefix("/"), !rest.contains(where: { "?#".contains($0) }),
@@ -114,21 +114,21 @@ package struct TargetAddress: Hashable, Sendable {
         return (url.origin, trimmed(path), !authority.isEmpty)
     }
 
-    /// The same layout at another server.
+    /// Returns the same address with another server.
     func at(_ origin: HTTPOrigin) -> TargetAddress {
         var address = self
         address.origin = origin
         return address
     }
 
-    /// Without slashes at the ends.
+    /// Removes leading, trailing and repeated slashes.
     private static func trimmed(_ path: Substring) -> String { path.split(separator: "/").joined(separator: "/") }
 
-    /// The registry there.
+    /// Returns the target for this address.
     ///
     /// - Parameters:
-    ///   - tls: for an address that is spoken to over TLS.
-    ///   - token: says who asks, where the registry wants to know.
+    ///   - tls: The TLS configuration, for an address that uses TLS.
+    ///   - token: The access token, for Consul and regdns.
     package func target(tls: ClientTLS? = nil, token: String? = nil) -> any RegistryTarget {
         let field = { (name: String, start: String) in token.map { [(name: name, value: start + $0)] } ?? [] }
         switch layout {

@@ -5,14 +5,14 @@ import NIOHTTP1
 import RegistryStore
 package import TLS
 
-/// The server of a registry, as all kinds of targets ask it.
+/// The HTTP client that all targets use.
 package struct TargetServer: Sendable {
     private let agent: HTTPAgent
     private let credentials: HTTPHeaders
 
     /// - Parameters:
-    ///   - tls: for `https`.
-    ///   - credentials: header fields that say who asks.
+    ///   - tls: The TLS configuration for `https`.
+    ///   - credentials: The authentication headers.
     package init(_ origin: HTTPOrigin, tls: ClientTLS? = nil, credentials: [(name: String, value: String)] = []) {
         agent = HTTPAgent(origin, tls: tls, settings: HTTPAgent.Settings(keptMax: 8, bodyMax: 64 << 20))
         self.credentials = HTTPHeaders(credentials.map { ($0.name, $0.value) })
@@ -24,7 +24,7 @@ package struct TargetServer: Sendable {
         case text(String)
     }
 
-    /// Sends a request. Of the answers that are no success only `accepted` come back.
+    /// Sends a request. Throws for a status outside 2xx unless it is in `accepted`.
     func ask(
         _ method: HTTPMethod, _ target: String, _ body: Body? = nil, accepting accepted: Set<Int> = []
     ) async throws(TargetFault) -> HTTPReply {
@@ -46,13 +46,13 @@ package struct TargetServer: Sendable {
             throw TargetFault(error.kind == .request ? .refused : .away, "\(error.server) \(error.why)")
         }
         guard !(200..<300).contains(reply.status), !accepted.contains(reply.status) else { return reply }
-        // A busy server and one without a leader say so; all else would be said again.
+        // These statuses mean overloaded or leaderless. Any other error would recur on a retry.
         let isAway = reply.status >= 500 || [408, 429].contains(reply.status)
         let reason = "\(agent.origin) responded with status \(reply.status)\(words(reply))"
         throw TargetFault(isAway ? .away : .refused, reason)
     }
 
-    /// A request whose answer is JSON.
+    /// Sends a GET request and parses the JSON response. Returns nil for an `accepted` error status.
     func askJSON(_ target: String, accepting accepted: Set<Int> = []) async throws(TargetFault) -> JSONValue? {
         let reply = try await ask(.GET, target, accepting: accepted)
         guard (200..<300).contains(reply.status) else { return nil }
@@ -67,7 +67,7 @@ package struct TargetServer: Sendable {
         request.headers.add(name: "Content-Type", value: type)
     }
 
-    /// What a refusal says, in one line.
+    /// Returns the first line of an error response's message.
     private func words(_ reply: HTTPReply) -> String {
         let json = try? JSONValue.parse(reply.body)
         let known = ["detail", "message", "Error"].lazy.compactMap { json?.member($0)?.stringValue }.first
@@ -76,12 +76,13 @@ package struct TargetServer: Sendable {
         return line.isEmpty ? "" : ": \(line.prefix(200))"
     }
 
-    /// A text as one part of a path or of a form.
+    /// Percent-encodes a path segment or form value.
     static func part(_ text: String) -> String {
         String(decoding: PercentText.encode(text.utf8, where: PercentText.isUnreserved), as: UTF8.self)
     }
 
-    /// Parts of a path, each with a slash before it. Slashes within a part begin folders, as those of a service's name.
+    /// Joins percent-encoded parts into an absolute path. A slash within a part, as in a service name, starts a new
+    /// segment.
     static func path(_ parts: [String]) -> String {
         let names = parts.flatMap { $0.split(separator: "/") }
         return names.map { "/" + part(String($0)) }.joined()

@@ -1,7 +1,7 @@
 import DequeModule
 import NIOCore
 
-/// The commands of one connection and their answers, which come in the same order. Lives on its event loop.
+/// The channel handler that pipelines commands and matches replies to them in order. It is confined to its event loop.
 final class RESPChannel: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -10,7 +10,7 @@ final class RESPChannel: ChannelInboundHandler {
 
     /// Commands that were sent together.
     private struct Exchange {
-        /// Of their answers.
+        /// The number of replies expected.
         let count: Int
         let octets: Int
         let serial: UInt64
@@ -28,9 +28,9 @@ final class RESPChannel: ChannelInboundHandler {
     private var octetsDue = 0
     private var alarm: Scheduled<Void>?
     private var lastSign = NIODeadline.distantPast
-    /// Why nothing more is sent.
+    /// The reason why the connection was closed, or nil while it is open.
     private var end: String?
-    /// Takes what comes from a server that was asked for its news.
+    /// Receives every value after a subscription.
     private var listener: (@Sendable (RESPValue) -> Void)?
 
     init(_ configuration: RESPConfiguration, nextSerial: @escaping @Sendable () -> UInt64) {
@@ -41,9 +41,9 @@ final class RESPChannel: ChannelInboundHandler {
 
     // MARK: Sending
 
-    /// Sends commands without any other between them.
+    /// Sends commands contiguously, with no other command between them.
     ///
-    /// - Parameter listener: takes the answers and all that comes from then on; the first one completes the exchange.
+    /// - Parameter listener: Receives the replies and all later values. The first reply completes the exchange.
     func send(
         _ commands: [RESPCommand], listener: (@Sendable (RESPValue) -> Void)? = nil,
         complete: @escaping @Sendable (Answer) -> Void
@@ -69,7 +69,7 @@ final class RESPChannel: ChannelInboundHandler {
         setAlarm(context)
     }
 
-    // MARK: Life
+    // MARK: Lifecycle
 
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }
 
@@ -87,7 +87,7 @@ final class RESPChannel: ChannelInboundHandler {
         fail(RESPConnection.reason(of: error))
     }
 
-    /// Ends the connection and all that waits for it.
+    /// Closes the connection and fails all pending commands.
     func fail(_ reason: String) {
         guard end == nil else { return }
         end = reason
@@ -147,10 +147,11 @@ final class RESPChannel: ChannelInboundHandler {
     }
 }
 
-/// Answers to commands that were sent together.
+/// The replies to commands that were sent together.
 package struct RESPAnswers: Sendable {
-    /// One for each command.
+    /// One reply per command.
     package let values: [RESPValue]
-    /// Grows in the order in which the server carries out what one client sends, over all its connections.
+    /// A sequence number that increases in the order in which the server executes this client's commands, across all
+    /// its connections.
     package let serial: UInt64
 }

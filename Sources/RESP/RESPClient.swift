@@ -1,11 +1,11 @@
 import Basics
 import Synchronization
 
-/// Keeps one connection to the server that takes writes: finds it, connects, and begins anew after each loss.
+/// Maintains one connection to the Redis master: locates it, connects, and reconnects after each loss.
 package final class RESPClient: Sendable {
     private struct State {
         var connection: RESPConnection?
-        /// The server that is used, or was tried last.
+        /// The current or most recently tried server.
         var server = ""
         var problem = "not connected yet"
     }
@@ -24,7 +24,7 @@ package final class RESPClient: Sendable {
         }
     }
 
-    /// The connection there is.
+    /// Returns the current connection. Throws `unavailable` if there is none.
     package func connection() throws(RESPError) -> RESPConnection {
         try state.withLock { state throws(RESPError) in
             guard let connection = state.connection else { throw .unavailable(state.problem) }
@@ -32,10 +32,10 @@ package final class RESPClient: Sendable {
         }
     }
 
-    /// The server that is used, or was tried last; empty before.
+    /// The current or most recently tried server. Empty before the first attempt.
     package var server: String { state.withLock { $0.server } }
 
-    /// One more connection to the server of another one, for its news.
+    /// Opens a second connection to the same server, for a subscription.
     package func another(beside connection: RESPConnection) async throws(RESPError) -> RESPConnection {
         try await open(connection.server)
     }

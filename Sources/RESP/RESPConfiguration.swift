@@ -1,7 +1,7 @@
 package import Basics
 package import NIOCore
 
-/// Where Redis is, as whom it is asked, and for how long.
+/// The addresses, credentials, timeouts and limits of a Redis client.
 package struct RESPConfiguration: Sendable {
     package struct Server: Hashable, Sendable, CustomStringConvertible {
         package var host: String
@@ -16,14 +16,14 @@ package struct RESPConfiguration: Sendable {
     }
 
     package enum Place: Hashable, Sendable {
-        /// Tried one after the other.
+        /// Servers to try in order.
         case servers([Server])
         /// Sentinels that monitor the master of this name.
         case sentinels([Server], master: String)
     }
 
     package struct Credentials: Hashable, Sendable {
-        /// Nil for the user `default`, whom servers before Redis 6 do not know by name.
+        /// Nil for the `default` user. Servers before Redis 6 do not accept a user name.
         package var user: String?
         package var password: String
 
@@ -37,16 +37,17 @@ package struct RESPConfiguration: Sendable {
     package var credentials: Credentials?
     /// For the Sentinels. If nil, a Sentinel that requires a password gets `credentials`.
     package var sentinelCredentials: Credentials?
-    /// The number of the database.
+    /// The database index.
     package var database = 0
-    /// Puts TLS in front of a connection to the host; called on the connection's event loop. Nil: no TLS.
+    /// Adds TLS to a connection to `host`. Called on the connection's event loop. Nil for plaintext.
     package var secure: (@Sendable (any Channel, _ host: String) throws -> Void)?
     package var connectTimeout: Duration = .seconds(3)
-    /// For how long a server may be silent while it owes an answer; then the connection is given up.
+    /// How long the server may send nothing while a reply is pending, before the connection is closed.
     package var silenceMax: Duration = .seconds(3)
     /// How often the server is asked for its role, and each Sentinel for the master's address.
     package var pollInterval: Duration = .seconds(1)
-    /// Commands whose answers are due on one connection, and their octets; more are refused.
+    /// The maximum number of pending commands per connection. `octetsMax` limits their total size. Further commands are
+    /// rejected.
     package var commandsMax = 65_536
     package var octetsMax = 64 << 20
     package var limits = RESPLimits()

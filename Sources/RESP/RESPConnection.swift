@@ -1,8 +1,8 @@
 import NIOCore
 import NIOPosix
 
-/// One connection to a server, from its beginning to its end. Commands of all callers go out at once; answers come in
-/// their order.
+/// A single connection to a Redis server. Commands from all callers are pipelined, and replies arrive in the same
+/// order.
 package final class RESPConnection: Sendable {
     package let server: RESPConfiguration.Server
     private let channel: any Channel
@@ -14,13 +14,13 @@ package final class RESPConnection: Sendable {
         self.handler = handler
     }
 
-    // MARK: Beginning
+    // MARK: Connecting
 
-    /// Connects, and says who we are.
+    /// Connects and authenticates.
     ///
     /// - Parameters:
-    ///   - isSentinel: whether it is one, which has neither our user nor databases.
-    ///   - nextSerial: gives greater numbers each time.
+    ///   - isSentinel: Whether the server is a Sentinel, which skips authentication and database selection.
+    ///   - nextSerial: Returns an increasing sequence number.
     static func open(
         _ server: RESPConfiguration.Server, _ configuration: RESPConfiguration, isSentinel: Bool = false,
         nextSerial: @escaping @Sendable () -> UInt64
@@ -59,7 +59,7 @@ package final class RESPConnection: Sendable {
         switch try await send([RESPCommand("HELLO 3", login ?? [])]).values.first {
         case .refusal(let refusal)? where refusal.code == "NOAUTH": throw .unavailable("the server requires a password")
         case .refusal(let refusal)? where refusal.code == "WRONGPASS": throw .refused(refusal)
-        // Before Redis 6, or where HELLO is forbidden: RESP2.
+        // Fall back to RESP2 before Redis 6, or if HELLO is not permitted.
         case .refusal?: if let credentials { try await authenticate(credentials) }
         case let greeting?:
             if let problem = Self.roleProblem(in: greeting) { throw .unavailable(problem) }
@@ -92,7 +92,7 @@ package final class RESPConnection: Sendable {
 
     // MARK: Commands
 
-    /// Sends commands without any other between them; refusals are among the answers.
+    /// Sends commands contiguously. Error replies are returned as values, not thrown.
     package func send(_ commands: [RESPCommand]) async throws(RESPError) -> RESPAnswers {
         try await exchange(commands, nil)
     }
@@ -108,7 +108,7 @@ package final class RESPConnection: Sendable {
         return try answer.get()
     }
 
-    /// Sends one command; its refusal is thrown.
+    /// Sends one command. Throws an error reply.
     package func call(_ command: RESPCommand) async throws(RESPError) -> RESPValue {
         let answers = try await send([command])
         guard let answer = answers.values.first else { throw .lost("no response") }
@@ -116,38 +116,38 @@ package final class RESPConnection: Sendable {
         return answer
     }
 
-    /// Sends a command after which the server talks by itself, as `SUBSCRIBE`, and waits until it has begun. From then
-    /// on the listener takes all that comes, on the connection's event loop, and nothing else may be asked.
+    /// Sends a command such as `SUBSCRIBE` and waits for its first reply. The listener then receives every value on the
+    /// connection's event loop, and no other command may be sent.
     package func listen(
         _ command: RESPCommand, _ listener: @escaping @Sendable (RESPValue) -> Void
     ) async throws(RESPError) {
         _ = try await exchange([command], listener)
     }
 
-    // MARK: The end
+    // MARK: Closing
 
     package var isOpen: Bool { channel.isActive }
 
     /// Throws the reason if the connection has been closed. Sends nothing.
     package func checkOpen() async throws(RESPError) { if !isOpen { _ = try await send([]) } }
 
-    /// Ends it; what waits for answers gets `lost` with the reason.
+    /// Closes the connection. Pending commands fail with `lost` and the reason.
     package func close(_ reason: String = "the connection was closed") async {
         cut(reason)
         await closed()
     }
 
-    /// The same without waiting for the end.
+    /// Like `close`, but does not wait for the connection to close.
     func cut(_ reason: String) { channel.eventLoop.execute { [handler] in handler.value.fail(reason) } }
 
-    /// Returns when it has ended, by whomever.
+    /// Waits until either side has closed the connection.
     package func closed() async {
         await withCheckedContinuation { continuation in
             channel.closeFuture.whenComplete { _ in continuation.resume() }
         }
     }
 
-    /// Why there is no connection, in the system's words.
+    /// Returns a readable description of a connection error.
     static func reason(of error: any Error) -> String {
         guard let error = error as? NIOConnectionError else { return "\(error)" }
         if error.dnsAError != nil || error.dnsAAAAError != nil { return "cannot resolve \(error.host)" }

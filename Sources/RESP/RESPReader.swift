@@ -1,23 +1,23 @@
 package import NIOCore
 
-/// What one reply may cost.
+/// The limits on one reply.
 package struct RESPLimits: Sendable {
-    /// Arrays within arrays.
+    /// The maximum nesting depth.
     package var depth = 16
-    /// Values in a reply, those within others included.
+    /// The maximum number of values, including nested ones.
     package var values = 1 << 20
-    /// Octets of a reply's strings together.
+    /// The maximum total size of the strings, in bytes.
     package var octets = 256 << 20
-    /// A line: a number, a simple string, an error.
+    /// The maximum length of a line: a number, a simple string or an error.
     package var lineOctets = 64 << 10
 
     package init() {}
 }
 
-/// Why octets are no reply that is taken. What follows them cannot be read either.
+/// An error in parsing a reply. The rest of the input cannot be parsed either.
 package enum RESPFault: Error, Hashable, Sendable, CustomStringConvertible {
     case malformed(String)
-    /// One of `RESPLimits` is passed: its name, and the bound.
+    /// One of the `RESPLimits` was exceeded: its name and its value.
     case beyondLimit(String, Int)
 
     package var description: String {
@@ -28,23 +28,23 @@ package enum RESPFault: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Reads replies from octets as they come, RESP2's and RESP3's alike. Never looks at an octet of a string twice, keeps
-/// no more than was sent, and recurses into nothing.
+/// An incremental parser for RESP2 and RESP3 replies. It never scans a bulk string twice, allocates only for data it
+/// has received, and does not recurse.
 package struct RESPReader {
     private enum Kind {
         case array, map, push
-        /// What comes before a value and tells something of it, which nobody here asks for.
+        /// A RESP3 attribute: metadata that precedes a value. It is discarded.
         case attribute
     }
 
-    /// An array whose elements have not all come.
+    /// An aggregate whose elements have not all arrived.
     private struct Open {
         let kind: Kind
         var missing: Int
         var elements: [RESPValue] = []
     }
 
-    /// A string whose length is known and whose octets have not all come.
+    /// A string whose length is known but whose bytes have not all arrived.
     private struct Awaited {
         let type: UInt8
         let count: Int
@@ -52,32 +52,32 @@ package struct RESPReader {
 
     private enum Item {
         case value(RESPValue)
-        /// The beginning of an array that is not empty.
+        /// The start of a non-empty aggregate.
         case opened
     }
 
     private let limits: RESPLimits
     private var open: [Open] = []
     private var awaited: Awaited?
-    // Of the reply that is being read.
+    // Totals for the reply being parsed.
     private var values = 0
     private var octets = 0
 
     package init(limits: RESPLimits = RESPLimits()) { self.limits = limits }
 
-    /// The next whole reply; nil when more octets are needed. Takes what it has read from the buffer.
+    /// Returns the next complete reply, or nil if more bytes are needed. Consumes the parsed bytes from `buffer`.
     package mutating func next(_ buffer: inout ByteBuffer) throws(RESPFault) -> RESPValue? {
         while let item = try readItem(&buffer) {
             guard case .value(let value) = item, let whole = close(value) else { continue }
             (values, octets) = (0, 0)
             return whole
         }
-        // While answers come one upon the other there is always a part of the next, and the buffer never gets empty.
+        // With back-to-back replies the buffer may never become empty, so compact it here.
         buffer.discardReadBytes()
         return nil
     }
 
-    /// Puts a value into the array that waits for it; gives the reply when it is whole.
+    /// Adds a value to the innermost open aggregate. Returns the reply if it is now complete.
     private mutating func close(_ value: RESPValue) -> RESPValue? {
         var value = value
         while var last = open.popLast() {
@@ -129,7 +129,7 @@ package struct RESPReader {
 
     // MARK: Lines
 
-    /// A line without its end, CR LF; nil when it has not come whole.
+    /// Reads a line without its CRLF. Returns nil if it is incomplete.
     private func readLine(_ buffer: inout ByteBuffer) throws(RESPFault) -> [UInt8]? {
         let view = buffer.readableBytesView.prefix(limits.lineOctets + 2)
         guard let end = view.firstIndex(of: UInt8(ascii: "\n")) else {
@@ -149,7 +149,7 @@ package struct RESPReader {
         return number
     }
 
-    /// The length of a string or an array; nil for -1, RESP2's null.
+    /// Parses the length of a string or aggregate. Returns nil for -1, which is RESP2's null.
     private static func count(_ digits: ArraySlice<UInt8>) throws(RESPFault) -> Int? {
         let number = try number(digits)
         if number == -1 { return nil }
@@ -177,7 +177,7 @@ package struct RESPReader {
         awaited = nil
         switch string.type {
         case UInt8(ascii: "!"): return .value(.refusal(RESPRefusal(String(decoding: octets, as: UTF8.self))))
-        // `txt:` or `mkd:` comes first.
+        // Drop the `txt:` or `mkd:` format prefix.
         case UInt8(ascii: "="): return .value(.text(Array(octets.dropFirst(4))))
         default: return .value(.text(octets))
         }

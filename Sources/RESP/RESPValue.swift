@@ -1,31 +1,30 @@
-/// What a Redis server sends, in RESP2 or RESP3
-/// (https://redis.io/docs/latest/develop/reference/protocol-spec/).
+/// A RESP2 or RESP3 value from a Redis server (https://redis.io/docs/latest/develop/reference/protocol-spec/).
 package enum RESPValue: Hashable, Sendable {
     case null
-    /// A string of any form: simple, bulk, verbatim (without its format), or a number too big for 64 bits.
+    /// A simple, bulk or verbatim string (without its format prefix), or a big number.
     case text([UInt8])
     case integer(Int64)
     case double(Double)
     case boolean(Bool)
-    /// The server refused something.
+    /// An error reply.
     case refusal(RESPRefusal)
     /// An array or a set.
     case array([RESPValue])
-    /// Names and values by turns.
+    /// A map, as alternating keys and values.
     case map([RESPValue])
-    /// What the server says without having been asked.
+    /// An out-of-band push message.
     case push([RESPValue])
 
-    /// The octets of a string.
+    /// The bytes of a string, or nil for other types.
     package var octets: [UInt8]? {
         if case .text(let octets) = self { return octets }
         return nil
     }
 
-    /// A string as text, with U+FFFD in the place of what is no UTF-8.
+    /// The string decoded as UTF-8, with U+FFFD for invalid bytes.
     package var string: String? { octets.map { String(decoding: $0, as: UTF8.self) } }
 
-    /// A whole number, written as such or as a string.
+    /// The value of an integer, or of a string that contains one.
     package var number: Int64? {
         switch self {
         case .integer(let number): number
@@ -42,7 +41,7 @@ package enum RESPValue: Hashable, Sendable {
         }
     }
 
-    /// The value of a map at a name.
+    /// Returns a map's value for the key `name`.
     package func member(_ name: String) -> RESPValue? {
         guard case .map(let parts) = self else { return nil }
         let place = stride(from: 0, to: parts.count - 1, by: 2).first { parts[$0].string == name }
@@ -50,9 +49,9 @@ package enum RESPValue: Hashable, Sendable {
     }
 }
 
-/// Why a server refused a command: a word for programs and a sentence for people.
+/// An error reply: a code followed by a message.
 package struct RESPRefusal: Hashable, Sendable, CustomStringConvertible {
-    /// The first word, as `WRONGPASS`; `ERR` for most.
+    /// The first word, such as `WRONGPASS`. Most errors use `ERR`.
     package let code: String
     package let description: String
 
@@ -61,16 +60,17 @@ package struct RESPRefusal: Hashable, Sendable, CustomStringConvertible {
         description = text
     }
 
-    /// Whether this server cannot serve now although it runs, and another may: a replica, or one that loads its data.
+    /// Whether the server is running but cannot serve, so that another should be tried: it is a replica or is still
+    /// loading its data.
     var isOfUselessServer: Bool { ["READONLY", "LOADING", "MASTERDOWN"].contains(code) }
 }
 
-/// Why a command has no answer.
+/// The failure of a command.
 package enum RESPError: Error, Hashable, Sendable, CustomStringConvertible {
     case refused(RESPRefusal)
-    /// Nothing was sent.
+    /// The command was not sent.
     case unavailable(String)
-    /// The connection ended before the answer: whether the command was carried out is not known.
+    /// The connection closed before the reply arrived, so the command may or may not have been executed.
     case lost(String)
 
     package var description: String {

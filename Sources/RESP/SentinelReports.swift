@@ -1,4 +1,4 @@
-/// The latest report of each Sentinel, and the master that follows from them. Pure.
+/// The latest report of each Sentinel, and the master derived from them. It performs no I/O.
 ///
 /// Sentinels can disagree: one that is cut off from the others keeps naming the old master. The report with the highest
 /// configuration epoch wins, as it does among the Sentinels themselves.

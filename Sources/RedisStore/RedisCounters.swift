@@ -1,7 +1,7 @@
 import RegistryStore
 import Synchronization
 
-/// What the store has done since the start.
+/// The store's counters since startup.
 final class RedisCounters: Sendable {
     let connects = Atomic<Int>(0)
     let losses = Atomic<Int>(0)
@@ -12,7 +12,7 @@ final class RedisCounters: Sendable {
     let renewals = Atomic<Int>(0)
     let restoredWrites = Atomic<Int>(0)
 
-    /// By name, with what each counts.
+    /// The counters with their metric names and help texts.
     var values: [(name: String, value: Int, help: String)] {
         func read(_ counter: borrowing Atomic<Int>) -> Int { counter.load(ordering: .relaxed) }
         return [

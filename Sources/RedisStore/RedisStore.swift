@@ -2,10 +2,10 @@ package import Logging
 import RESP
 package import RegistryStore
 
-/// Redis as the store, with the keys and values of Amalgam8's registry: this node's registry is the copy of its
-/// instances, and writes go to it.
+/// Uses Redis as the store, with the keys and values of Amalgam8's registry. This node's registry mirrors the
+/// instances, and writes go to Redis.
 ///
-/// Names go on being answered from the last state while Redis is away. It alone ends leases; nothing runs out here.
+/// While Redis is unreachable, names still resolve from the last known state. Only Redis expires leases.
 package final class RedisStore: Sendable {
     private let client: RESPClient
     private let follower: RedisFollower
@@ -15,7 +15,7 @@ package final class RedisStore: Sendable {
     private let registry: Registry
     private let clock: RegistryClock
 
-    /// - Parameter registry: made with `isMirror`; only this store changes it.
+    /// - Parameter registry: A registry created with `isMirror`. Only this store may modify it.
     package init(
         _ configuration: RedisStoreConfiguration, registry: Registry, clock: RegistryClock = .system, logger: Logger
     ) {
@@ -34,7 +34,7 @@ package final class RedisStore: Sendable {
 
     package func run() async { await follower.run() }
 
-    // MARK: How it is
+    // MARK: Status
 
     package var status: ExternalStoreStatus {
         let facts = follower.currentFacts
@@ -52,7 +52,7 @@ package final class RedisStore: Sendable {
         return [refused] + counters.values.map { ExternalStoreFigure($0.name, $0.value, isTotal: true, help: $0.help) }
     }
 
-    /// Redis has no revisions: those are this node's, and every one that is told is in the copy.
+    /// Never waits. Redis has no revisions, so they are local, and every reported revision is already in the mirror.
     package func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool { registry.revision >= revision }
 }
 

@@ -1,13 +1,13 @@
 package import RESP
 package import RegistryStore
 
-/// Where Redis is, and how this node follows it.
+/// The Redis connection settings and the mirror's timings.
 package struct RedisStoreConfiguration: Sendable {
     package var server: RESPConfiguration
-    /// What the DNS answers with for an endpoint; `none` when it cannot.
+    /// Derives the DNS host and port from an endpoint. The host is `none` if the endpoint has none.
     package var address: @Sendable (_ endpoint: String) -> (host: ServiceHost, port: Int)
     package var timings = RedisTimings()
-    /// Above every TTL of an answer while Redis cannot be followed, in seconds.
+    /// The maximum DNS TTL, in seconds, while the mirror is out of sync.
     package var staleAnswerSeconds: UInt32 = 30
 
     package init(
@@ -18,13 +18,13 @@ package struct RedisStoreConfiguration: Sendable {
     }
 }
 
-/// How often Redis is looked at, in milliseconds.
+/// The follower's polling intervals, in milliseconds.
 package struct RedisTimings: Sendable {
-    /// Between two looks for news and for instances whose time is over.
+    /// The interval between checks for keyspace events and passed deadlines.
     package var tick: Int64 = 50
-    /// Between two readings of all keys, while Redis tells of none that are written.
+    /// The interval between full scans while no `set` events arrive.
     package var scan: Int64 = 2_000
-    /// The same while it does.
+    /// The interval between full scans while `set` events arrive.
     package var scanWithNews: Int64 = 30_000
 
     package init() {}

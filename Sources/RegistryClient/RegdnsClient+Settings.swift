@@ -1,41 +1,41 @@
 import TLS
 
 extension RegdnsClient {
-    /// What can be chosen of a client.
+    /// The client's configuration.
     public struct Settings: Sendable {
         /// The namespace to use with the operator token; nil selects the token's own namespace, or `default` for the
         /// operator token. With any other token, the server rejects a namespace that is not the token's own.
         public var namespace: String?
-        /// For servers with `https`.
+        /// The certificates for `https` servers.
         public var certificates = Certificates()
-        /// How long a call may take, from connecting to the end of the answer. Where there are other servers to ask,
-        /// one has five seconds.
+        /// The timeout for a request, from connecting to the end of the response. It is capped at five seconds while
+        /// other servers remain to be tried.
         public var deadline: Duration = .seconds(30)
-        /// Connections to one server at a time, besides one for each `changes`. Further calls wait for one; heartbeats
-        /// take three quarters of them at most.
+        /// The maximum number of concurrent connections per server, not counting one for each `changes` iterator.
+        /// Further calls wait. Heartbeats use at most three quarters of them.
         public var connections = 16
-        /// Hears what the client does by itself, like turning to another server: write it to your log.
+        /// Called for automatic actions such as failover, so that you can log them.
         public var report: @Sendable (RegdnsNotice) -> Void = { _ in }
-        /// By which heartbeats and pauses are timed.
+        /// The clock used for heartbeats and backoff.
         public var clock: any Clock<Duration> = ContinuousClock()
 
-        /// The usual ones.
+        /// Creates the default settings.
         public init() {}
     }
 
-    /// Certificates as PEM texts, for servers with `https`.
+    /// PEM-encoded certificates for `https` servers.
     public struct Certificates: Sendable {
-        /// Authorities that the server's certificate has to come from; nil: those of the system.
+        /// The CA bundle for verifying the server, or nil for the system trust store.
         public var authorities: String?
-        /// Shown to servers that ask for one, with those between it and its authority.
+        /// The client certificate, followed by any intermediate certificates.
         public var certificate: String?
         /// The private key of `certificate`.
         public var key: String?
 
         /// - Parameters:
-        ///   - authorities: that the server's certificate has to come from; nil: those of the system.
-        ///   - certificate: shown to servers that ask for one.
-        ///   - key: the private key of `certificate`.
+        ///   - authorities: The CA bundle for verifying the server, or nil for the system trust store.
+        ///   - certificate: The client certificate, for servers that request one.
+        ///   - key: The private key of `certificate`.
         public init(authorities: String? = nil, certificate: String? = nil, key: String? = nil) {
             self.authorities = authorities
             self.certificate = certificate
@@ -56,11 +56,11 @@ extension RegdnsClient {
     }
 }
 
-/// A clock without its type.
+/// A type-erased clock.
 struct Timekeeper: Sendable {
-    /// The time since the client was made.
+    /// Returns the time since the client was created.
     let now: @Sendable () -> Duration
-    /// Returns after so long; false when the task is cancelled before.
+    /// Sleeps for a duration. Returns false if the task is cancelled first.
     let sleep: @Sendable (Duration) async -> Bool
 
     init(_ clock: some Clock<Duration>) {

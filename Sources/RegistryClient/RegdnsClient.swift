@@ -1,13 +1,13 @@
 import Basics
 import HTTPClient
-// Instances and definitions hold documents, so that who imports the client has their type.
+// Re-exported because instances and definitions expose `JSONValue` in the public API.
 @_exported public import JSON
 import NIOHTTP1
 
-/// A registry as a program asks it: one server of regdns, or the nodes of one cluster.
+/// A client for one regdns server or for the nodes of one cluster.
 ///
-/// A client is cheap, and connects when it is asked for something. Keep one for many calls, and they share its
-/// connections; make one for a single call, and its connection goes with it:
+/// Creating a client is cheap, and it connects on first use. Reuse a client to share its connections between calls, or
+/// create one for a single call, after which its connection closes:
 ///
 /// ```swift
 /// let client = try RegdnsClient("http://10.0.0.1:8080", "http://10.0.0.2:8080")
@@ -17,28 +17,29 @@ import NIOHTTP1
 /// let once = try await RegdnsClient("http://10.0.0.1:8080").instances(of: "db")
 /// ```
 ///
-/// Copies are the same client.
+/// Copies share the same connections and state.
 public struct RegdnsClient: Sendable {
     package internal(set) var servers: ServerLinks
     let report: @Sendable (RegdnsNotice) -> Void
     let time: Timekeeper
-    /// For heartbeats, so that thousands of registrations leave connections to other calls.
+    /// Limits concurrent heartbeats, so that thousands of registrations leave connections free for other calls.
     let renewals: Turns
-    /// The registrations that it keeps.
+    /// Batches the heartbeats of this client's registrations.
     let company = Company()
 
+    /// Creates a client without connecting.
+    ///
     /// - Parameters:
-    ///   - servers: base URLs of HTTP listeners, like `http://10.0.0.1:8080`; without any `http://127.0.0.1:8080`.
-    ///     Several are those of one cluster: they are tried in turn, and the one that answered is asked first from then
-    ///     on.
-    ///   - token: says whose instances are meant, where the servers ask for tokens.
-    ///   - settings: for what else can be chosen.
-    /// - Throws: `badAddress`, `badSettings`. Nothing is connected yet.
+    ///   - servers: Base URLs of the nodes of one cluster, such as `http://10.0.0.1:8080`. They are tried in order, and
+    ///     the last one to respond is preferred. Defaults to `http://127.0.0.1:8080`.
+    ///   - token: The bearer token, which selects the namespace on servers that use authentication.
+    ///   - settings: Further configuration.
+    /// - Throws: `badAddress` or `badSettings`.
     public init(_ servers: String..., token: String? = nil, settings: Settings = Settings()) throws(RegdnsError) {
         try self.init(servers: servers, token: token, settings: settings)
     }
 
-    /// The same with the servers in an array.
+    /// Creates a client from an array of server URLs.
     public init(servers: [String], token: String? = nil, settings: Settings = Settings()) throws(RegdnsError) {
         var addresses: [ServerAddress] = []
         for text in servers { addresses.append(try ServerAddress(text)) }
@@ -51,7 +52,7 @@ public struct RegdnsClient: Sendable {
                 .badSettings, servers: [],
                 why: "the namespace must not be empty, contain control characters, or start or end with a space")
         }
-        // Read only where they are needed: the system's authorities are many.
+        // Set up TLS only if it is needed, because loading the system trust store is slow.
         let tls = addresses.contains { $0.origin.isSecure } ? try settings.certificates.clientTLS() : nil
         let links = addresses.map {
             ServerLink(
@@ -64,7 +65,7 @@ public struct RegdnsClient: Sendable {
         self.init(first, others: Array(links.dropFirst()), settings: settings)
     }
 
-    /// A client of servers that were set up one by one.
+    /// Creates a client from individually configured servers.
     package init(_ first: ServerLink, others: [ServerLink] = [], settings: Settings) {
         report = settings.report
         time = Timekeeper(settings.clock)
@@ -72,7 +73,7 @@ public struct RegdnsClient: Sendable {
         servers = ServerLinks(first, others: others, report: settings.report)
     }
 
-    /// Asks and expects success; returns the reply's JSON.
+    /// Sends a GET and returns the JSON of a successful response.
     func document(_ path: String) async throws(RegdnsError) -> JSONValue {
         let (reply, link) = try await servers.send(.GET, path)
         return try link.document(reply)

@@ -1,37 +1,37 @@
 package import TLS
 
-/// Why a call to the registry came to nothing.
+/// An error from a call to the registry.
 public struct RegdnsError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// What kind of failure it is. More may come: a `switch` needs a `default`.
+    /// The kind of error. More codes may be added, so a `switch` needs a `default`.
     public struct Code: Hashable, Sendable, CustomStringConvertible {
-        /// Its name, for logs.
+        /// The code's name, for logs.
         public let description: String
 
         private init(_ name: String) { description = name }
 
-        /// No server answers, or none is able to.
+        /// No server is reachable or available.
         public static let unreachable = Code("unreachable")
-        /// The server does not take the token, or wants one.
+        /// The token is missing or was rejected.
         public static let unauthorized = Code("unauthorized")
-        /// There is no such registration any more: register again.
+        /// The instance no longer exists and must be registered again.
         public static let gone = Code("gone")
-        /// The server refuses what was asked for; `why` has its reason.
+        /// The server rejected the request; `why` has the reason.
         public static let refused = Code("refused")
-        /// The address of a server is none.
+        /// A server URL is invalid.
         public static let badAddress = Code("bad address")
-        /// The token or a certificate cannot be used.
+        /// The token, the namespace or a certificate is invalid.
         public static let badSettings = Code("bad settings")
-        /// The task that asked was cancelled.
+        /// The calling task was cancelled.
         public static let cancelled = Code("cancelled")
     }
 
-    /// What kind of failure it is.
+    /// The kind of error.
     public let code: Code
-    /// Whom it concerns: the URLs of the servers that were asked.
+    /// The URLs of the servers that were tried.
     public let servers: [String]
     /// What went wrong, in a form that follows the name of the server: `refused the connection`.
     public let why: String
-    /// The status of the server's answer (RFC 9110 §15); nil without one.
+    /// The HTTP status of the response (RFC 9110 §15), or nil if there was none.
     public let status: Int?
     /// Set if the client and the server disagree about TLS.
     package var tlsCause: TLSFailureCause?
@@ -43,11 +43,11 @@ public struct RegdnsError: Error, Hashable, Sendable, CustomStringConvertible {
         self.status = status
     }
 
-    /// Whom it concerns, in words.
+    /// The server or servers involved, as the start of an error message.
     package var subject: String {
         servers.count > 1 ? "all \(servers.count) servers" : servers.first.map { "server \($0)" } ?? "client"
     }
 
-    /// The failure in one line.
+    /// A one-line description of the error.
     public var description: String { "\(subject): \(why)" }
 }

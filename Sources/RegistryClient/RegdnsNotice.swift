@@ -1,32 +1,32 @@
-/// Something that a client does by itself, and that an operator may want to read in a log.
+/// A report of an automatic action by the client, such as a failover, intended for logging.
 public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
-    /// What it is about. More may come: a `switch` needs a `default`.
+    /// The kind of notice. More kinds may be added, so a `switch` needs a `default`.
     public struct Kind: Hashable, Sendable {
         private let name: String
 
-        /// A server fails, and another is asked in its place.
+        /// A server failed, and the client switched to another.
         public static let movedOn = Kind(name: "movedOn")
-        /// The same while changes are read: what happened in between was missed, so that the whole list comes next.
+        /// The client switched servers while watching changes. Some may have been missed, so the complete list follows.
         public static let missedChanges = Kind(name: "missedChanges")
-        /// No server answers; it is tried again.
+        /// No server is reachable, and the client is retrying.
         public static let waiting = Kind(name: "waiting")
-        /// A server answers again.
+        /// A server is reachable again.
         public static let recovered = Kind(name: "recovered")
-        /// A registration was gone, and is made again.
+        /// The server no longer had a registration, so the client is registering it again.
         public static let registeredAgain = Kind(name: "registeredAgain")
-        /// The lease ends before a server's answer is here. A longer one is asked for.
+        /// The lease was shorter than the registration's round trip, so the client is requesting a longer one.
         public static let shortLease = Kind(name: "shortLease")
-        /// A registration could not be deregistered, and stays until its lease ends.
+        /// Deregistration failed, so the instance stays until its lease expires.
         public static let leftBehind = Kind(name: "leftBehind")
     }
 
-    /// What it is about.
+    /// The kind of notice.
     public let kind: Kind
-    /// The registration concerned; nil when it is none.
+    /// The ID of the affected instance, if any.
     public let id: String?
-    /// What went wrong before; nil when nothing did.
+    /// The error that caused the notice, if any.
     public let failure: RegdnsError?
-    /// The server that is asked now.
+    /// The server that the client now uses.
     public let server: String
 
     init(_ kind: Kind, id: String? = nil, failure: RegdnsError? = nil, server: String) {
@@ -36,7 +36,7 @@ public struct RegdnsNotice: Hashable, Sendable, CustomStringConvertible {
         self.server = server
     }
 
-    /// The notice in one line.
+    /// A one-line description of the notice.
     public var description: String {
         let what =
             switch kind {

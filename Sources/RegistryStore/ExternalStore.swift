@@ -1,21 +1,22 @@
-/// A store elsewhere that nodes share: this node's registry is its copy, made with `isMirror`, and only the store
-/// changes it. Writes go to the store and show in the copy when `apply` returns, or soon after.
+/// A shared external store, such as etcd or Redis.
 ///
-/// While the store is away, names are answered from the copy as it last was.
+/// The local registry is a mirror of it (created with `isMirror`) that only the store updates. Writes go to the
+/// external store and appear in the mirror when `apply` returns, or soon after. While the store is unreachable, DNS
+/// answers come from the mirror's last state.
 package protocol ExternalStore: RegistryWriter {
-    /// Follows the store and serves writes until the task is cancelled.
+    /// Updates the mirror and serves writes until the task is cancelled.
     func run() async
 
-    /// For readiness, status and metrics. From any thread, without waiting.
+    /// The connection state, for readiness, status and metrics. Thread-safe and non-blocking.
     var status: ExternalStoreStatus { get }
 
-    /// What the store counts, beside its status, for metrics; always the same ones in the same order.
+    /// Additional store-specific metrics. Always the same metrics in the same order.
     var figures: [ExternalStoreFigure] { get }
 
-    /// Whether the store has more than the copy may hold: the copy is not whole.
+    /// Whether the store holds more than the mirror's limits allow, so that the mirror is incomplete.
     var isOverLimit: Bool { get }
 
-    /// Waits until the copy shows everything up to a revision of the store. False when it took too long.
+    /// Waits until the mirror has reached a revision of the store. Returns false on timeout.
     func waitForRevision(_ revision: Int64, milliseconds: Int64) async -> Bool
 }
 
@@ -25,19 +26,19 @@ extension ExternalStore {
     package var isOverLimit: Bool { false }
 }
 
-/// How a store elsewhere is followed.
+/// The state of the connection to an external store.
 package struct ExternalStoreStatus: Sendable {
-    /// What is done just now, in one word: `connecting`, `listing`, `watching`, ….
+    /// The current activity as one word, such as `connecting`, `listing` or `watching`.
     package var phase: String
-    /// The server that is followed, or tried next.
+    /// The server that is being watched, or that will be tried next.
     package var endpoint: String
-    /// False until the store was read once: the node has nothing to answer from.
+    /// Whether the store has been read at least once. Until then the node has no data to serve.
     package var hasContent: Bool
-    /// For how long the store has not been followed; nil while it is.
+    /// How long the mirror has been out of contact with the store, or nil while it is up to date.
     package var staleSeconds: Double?
-    /// Why it is not.
+    /// Why the mirror is out of contact.
     package var problem: String?
-    /// The store's revision that the copy has come to.
+    /// The store revision that the mirror has reached.
     package var revision: Int64
 
     package init(
@@ -53,14 +54,14 @@ package struct ExternalStoreStatus: Sendable {
     }
 }
 
-/// A number that a store elsewhere tells of itself.
+/// A metric that an external store reports.
 package struct ExternalStoreFigure: Sendable {
-    /// As in `lists`, without unit or ending.
+    /// The metric's base name without a unit or suffix, such as `lists`.
     package let name: String
     package let value: Int
-    /// Whether it counts what has happened since the start, and so never falls.
+    /// Whether it is a counter, which never decreases, as opposed to a gauge.
     package let isTotal: Bool
-    /// One sentence that says what is counted.
+    /// A one-sentence description of the metric.
     package let help: String
 
     package init(_ name: String, _ value: Int, isTotal: Bool, help: String) {
@@ -72,9 +73,9 @@ package struct ExternalStoreFigure: Sendable {
 }
 
 extension RegistryError {
-    /// Of what a store elsewhere has no place for, when it is no etcd.
+    /// Returns the error for an etcd operation that a non-etcd external store does not support.
     ///
-    /// - Parameter store: its name.
+    /// - Parameter store: The name of the store.
     package static func registrationsOnly(_ store: String) -> RegistryError {
         .invalid(
             field: "store", value: store,

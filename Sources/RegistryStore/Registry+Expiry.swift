@@ -1,11 +1,13 @@
 import Synchronization
 
 extension Registry {
-    /// Ends the leases that have run out, at most `limits.expiriesPerCall`, and forgets what is old. Called some times
-    /// a second, and at once again when there were so many. Gives what was removed, nil when nothing was; each lease
-    /// has a revision of its own.
+    /// Expires up to `limits.expiriesPerCall` overdue leases and discards old tombstones.
     ///
-    /// - Parameter now: leases that were over then; nil for this moment.
+    /// Call this several times a second, and again immediately if it reached the limit. Each lease is removed in its
+    /// own revision.
+    ///
+    /// - Parameter now: The time to compare deadlines with, or nil for the current time.
+    /// - Returns: The removals, or nil if there were none.
     @discardableResult
     package func expireDue(at now: Moment? = nil) -> Receipt? {
         let ids = due.withLock { due in
@@ -19,13 +21,13 @@ extension Registry {
         return receipt.changes.isEmpty ? nil : receipt
     }
 
-    /// Leases taken at once to be put into order.
+    /// The most expired leases that are collected and sorted at a time.
     private static let dueMax = 65_536
 
-    /// Leases that have run out, in the order of their keys.
+    /// Returns expired leases, sorted by key.
     ///
-    /// Many can end at one moment, after a standstill or when a rack loses its power. One after the other they then
-    /// touch the same places of the indexes and of the DNS, which costs less.
+    /// Many leases can expire together, after a process pause or when a rack loses power. In key order, consecutive
+    /// removals touch the same parts of the indexes and the DNS view, which is faster.
     private func takeNeighbours(at now: Moment?) -> [LeaseID] {
         let due = takeDue(limit: Self.dueMax, atOnce: limits.expiriesPerCall, at: now) { state, slot in
             (key: state.core.leases.owner(slot).first?.key ?? [], id: state.core.leases.id(slot))

@@ -1,27 +1,32 @@
 import Synchronization
 
-/// Leases of a cluster: each is counted by one node, its home, or by the steward of a home that is gone.
+/// Lease ownership in a cluster. Each lease has an owner node that tracks its deadline; if the owner fails, its
+/// successor does so.
 extension Registry {
-    /// Passes heartbeats for leases of other nodes on (`takeHeartbeats`), instead of becoming their home.
+    /// Starts queueing heartbeats for other nodes' leases (see `takeHeartbeats`) instead of taking ownership of them.
     ///
-    /// - Parameter heartbeatsMax: how many may wait; one beyond that makes this node the home.
+    /// - Parameter heartbeatsMax: The queue limit. Beyond it, this node takes ownership of the lease.
     package func startForwarding(heartbeatsMax: Int = 65_536) {
         locked { $0.core.forwarding = HeartbeatQueue(heartbeatsMax: heartbeatsMax) }
     }
 
-    /// The heartbeats to be passed on, by ascending lease; they are not given again.
+    /// Removes and returns the heartbeats to forward, sorted by lease ID.
     package func takeHeartbeats() -> [ForwardedHeartbeat] {
         locked { $0.core.forwarding?.takeAll() ?? [:] }.values.sorted { $0.id < $1.id }
     }
 
-    /// Restarts leases counted here by heartbeats that came by way of other nodes, each `age` milliseconds old when
-    /// they were sent: a lease runs as if it had been renewed then, and is never shortened. Gives those that are not
-    /// counted here, or whose message is older than twice the lease, as a recording could be.
+    /// Renews this node's leases with heartbeats forwarded by other nodes.
+    ///
+    /// Each heartbeat was `age` milliseconds old when it was sent. The lease is renewed as of that time, but never
+    /// shortened.
+    ///
+    /// - Returns: The rejected leases: those that this node does not own, and those for which the message is older than
+    ///   twice the lease's duration and could be a replay.
     package func renewForwarded(_ renewals: [(id: LeaseID, age: Int64)], sentUnix: Int64) -> [LeaseID] {
         locked { $0.core.renewForwarded(renewals, sentUnix: sentUnix, now: clock.now) }
     }
 
-    /// Makes this node the home of a lease: a write of each of its entries, and the whole length again. Throws
+    /// Takes ownership of a lease, which rewrites each of its entries and restarts it with its full duration. Throws
     /// `unknownLease`.
     @discardableResult
     package func adopt(_ id: LeaseID) throws(RegistryError) -> Receipt {
@@ -31,25 +36,26 @@ extension Registry {
         }
     }
 
-    /// The leases that a node counts, by ascending id: for its steward, or to hand over. O(leases).
+    /// Returns the leases that a node owns, sorted by ID. Used by its successor and for handover. O(leases).
     package func leases(countedBy home: String) -> [LeaseInfo] {
         lockedLeases { state, slots in
             state.core.leases(countedBy: home, in: slots, now: clock.monotonicMilliseconds())
         }.sorted { $0.id < $1.id }
     }
 
-    /// The names of the nodes that count leases, in byte order. O(leases).
+    /// Returns the names of the nodes that own leases, in byte order. O(leases).
     package func homes() -> [String] {
         let names = lockedLeases { state, slots in state.core.leases.homes(in: slots).map { Array($0.utf8) } }
         return Set(names).sorted { ByteOrder.compare($0, $1) < 0 }.map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// Leases, and keys of leases, that are ended in one go while others wait for the store. The keys of one lease end
-    /// together.
+    /// The most leases, and keys, to expire per lock hold. The keys of one lease are always removed together.
     private static let expiriesPerHold = 32
 
-    /// Ends leases in the name of the node that counts them; those that another node counts by now, or that run here,
-    /// are left alone. Each expiry is bound to the version that it ends.
+    /// Expires leases on behalf of the node that owns them.
+    ///
+    /// Skips leases that have since changed owner or that are still running here. Each expiry is tied to the version
+    /// that it removes.
     @discardableResult
     package func expire(_ ids: [LeaseID], countedBy home: String) -> Receipt {
         var changes: [Change] = []
@@ -70,17 +76,19 @@ extension Registry {
         return Receipt(revision: revision ?? self.revision, changes: changes)
     }
 
-    /// Leases counted here that have run out, at most `limit`, for somebody who decides which of them end (`expire`);
-    /// instead of `expireDue`. Each is given again after a second as long as it is neither ended nor renewed.
+    /// Returns up to `limit` expired leases that this node owns, for a caller that decides which to `expire`. Use this
+    /// instead of `expireDue`.
     ///
-    /// - Parameter now: leases that were over then; nil for this moment.
+    /// A lease is returned again every second until it is expired or renewed.
+    ///
+    /// - Parameter now: The time to compare deadlines with, or nil for the current time.
     package func dueLeases(limit: Int, at now: Moment? = nil) -> [DueLease] {
         takeDue(limit: limit, atOnce: Self.expiriesPerHold, at: now) { state, slot in state.core.describe(slot) }
     }
 
-    /// What `body` makes of leases counted here that have run out.
+    /// Maps the expired leases that this node owns through `body`.
     ///
-    /// - Parameter atOnce: how many of them while others wait.
+    /// - Parameter atOnce: The most leases to process per lock hold.
     func takeDue<Value: Sendable>(
         limit: Int, atOnce: Int = .max, at now: Moment?, _ body: (borrowing State, UInt32) -> Value
     ) -> [Value] {
@@ -98,30 +106,32 @@ extension Registry {
         return due
     }
 
-    /// How many leases this node counts, and how many of them are over and preserved.
+    /// Returns the number of leases that this node owns, and how many of them are expired but preserved.
     package func ownLeases() -> (counted: Int, preserved: Int) {
         locked { ($0.core.leases.ownCount, $0.core.leases.ownPreservedCount) }
     }
 
-    /// Marks leases that are over, and that somebody decided not to end, as preserved: until they are renewed, ended or
-    /// counted by another node, answers that rest on them are cached for 5 s at most and can be told from others
-    /// (`LeaseDeadlines.isPreserved`). Those that another node counts by now, or that run here, are left alone.
+    /// Marks expired leases that the caller decided not to remove as preserved.
+    ///
+    /// Until such a lease is renewed, removed or changes owner, answers that depend on it have a TTL of at most 5 s and
+    /// can be recognized with `LeaseDeadlines.isPreserved`. Skips leases that have since changed owner or that are
+    /// still running here.
     package func preserve(_ ids: [LeaseID], countedBy home: String) {
         locked { $0.core.preserve(ids, countedBy: home, now: clock.now) }
     }
 
-    /// Takes that mark off the leases of another node, which counts them again, or for which another one stands in.
+    /// Clears the preserved mark from another node's leases, because that node is back or has a different successor.
     package func endPreserving(countedBy home: String) {
         locked { $0.core.leases.endPreserving(countedBy: home) }
     }
 
-    /// What `dueLeases` tells, of leases that another node counts; those that it does not count any more are left out.
+    /// Like `dueLeases`, for leases that another node owns. Leases that it no longer owns are omitted.
     package func describe(_ ids: [LeaseID], countedBy home: String) -> [DueLease] {
         locked { $0.core.describe(ids, countedBy: home) }
     }
 
-    /// Gives every lease counted here its whole length once more, when the process stood still for more than half of
-    /// the shortest of them: clients could not renew them. To be called before anything is expired. O(leases).
+    /// Restarts all of this node's leases with their full duration if the process was paused for more than half of the
+    /// shortest one, because clients could not renew them. Call this before expiring anything. O(leases).
     @discardableResult
     package func extendLeases(afterPause milliseconds: Int64) -> Bool {
         let lengths = lockedLeases { state, slots in [state.core.shortestLease(in: slots)].compactMap { $0 } }
@@ -134,7 +144,7 @@ extension Registry {
         return true
     }
 
-    /// What ages without leases running out: tombstones and origins. For those who use `dueLeases`.
+    /// Discards old tombstones and idle origins. `expireDue` does this itself; callers of `dueLeases` must call it.
     package func forgetOld() {
         for _ in 0..<Self.forgettingHolds {
             let isAll = locked { state in
@@ -146,14 +156,14 @@ extension Registry {
         }
     }
 
-    /// How often one call of `forgetOld` takes the lock at most; the rest follows with the next call.
+    /// The most lock holds per call of `forgetOld`. The next call continues with any remaining work.
     private static let forgettingHolds = 8
 
-    /// Slots of leases gone through in one go.
+    /// The number of lease slots scanned per lock hold.
     private static let slotsPerHold = 4_096
 
-    /// Goes through all leases in steps between which others use the store: a lease that is there all the time is met
-    /// once.
+    /// Scans all lease slots in chunks, releasing the lock between them. A lease that exists throughout the scan is
+    /// visited exactly once.
     func lockedLeases<Value: Sendable>(_ body: (inout State, Range<Int>) -> [Value]) -> [Value] {
         var values: [Value] = []
         for start in stride(from: 0, to: Int.max, by: Self.slotsPerHold) {

@@ -1,13 +1,13 @@
 import Basics
 import Synchronization
 
-/// What a keeper of the registry on a disk needs.
+/// The interface for persisting the registry.
 extension Registry {
-    /// Puts back what an earlier process has kept. To be called before anything else is written. Gives how many
-    /// entries found no room.
+    /// Restores persisted content and returns the number of entries that could not be restored. Call this before any
+    /// other write.
     package func restore(_ content: KeptContent, isRenamed: Bool) -> Int {
         let (told, refused) = state.withLock { state in
-            // Nobody waits yet.
+            // Nothing waits for the lock during startup, so leave these steps out of the metrics.
             defer { _ = state.core.steps.take() }
             let result = state.core.restore(content, isRenamed: isRenamed, now: clock.now)
             return (state.tell([result.outcome]), result.refused)
@@ -17,11 +17,11 @@ extension Registry {
         return refused
     }
 
-    /// Begins to note what changes.
+    /// Starts recording changes for persistence.
     ///
     /// - Parameters:
-    ///   - countMax: entries noted at most; when there are more, the next group is the whole content.
-    ///   - isWhole: whether the first group is the whole content.
+    ///   - countMax: The maximum number of records. After an overflow, the next group is a full snapshot.
+    ///   - isWhole: Whether the first group is a full snapshot.
     package func startJournal(countMax: Int, isWhole: Bool) {
         state.withLock { state in
             var journal = StoreJournal(position: position, countMax: countMax)
@@ -34,10 +34,10 @@ extension Registry {
         }
     }
 
-    /// What has changed since the last call; nil when the journal has not been started.
+    /// Returns the changes since the last call, or nil if the journal has not been started.
     ///
-    /// - Parameter known: the revision through which changes are kept already. Entries whose equal puts since then have
-    ///   left the feed are in the group, for only changes tell of those.
+    /// - Parameter known: The revision through which the change history is already persisted. Entries whose later equal
+    ///   puts were evicted from the feed are included in the group, because nothing else records those puts.
     package func takeGroup(after known: Int64? = nil) -> KeptGroup? {
         let (group, content) = locked { state -> (KeptGroup?, StoreContent?) in
             guard let journal = state.journal else { return (nil, nil) }
@@ -77,7 +77,7 @@ extension Registry {
         return group
     }
 
-    /// Makes the next group the whole content.
+    /// Makes the next group a full snapshot.
     package func keepWhole() {
         locked { state in
             state.journal?.overflow()
@@ -85,21 +85,21 @@ extension Registry {
         }
     }
 
-    /// Grows with every write that has to be kept. Who sees the same number before and after a call has written
-    /// nothing in between.
+    /// A counter that increases with every write that must be persisted. If it is unchanged across a call, the call
+    /// wrote nothing.
     package var journalPosition: Int { position.count.load(ordering: .relaxed) }
 
-    /// What is noted and not taken yet: entries, or removals when there are more of those; the most there may be when
-    /// all of the store is to be kept anew.
+    /// The backlog to persist: the number of pending entry records or tombstone records, whichever is larger. It is at
+    /// the journal's limit while a full snapshot is due.
     package var journalCount: Int {
         locked { max($0.journal?.count ?? 0, $0.core.tombstones.news?.count ?? 0) }
     }
 
-    /// Refuses writes that have to be kept with this error from now on; nil takes them again. Equal puts and
-    /// heartbeats change nothing that is kept and go on.
+    /// Rejects writes that need persisting with `error`, or accepts them again if it is nil. Heartbeats and equal puts
+    /// change no persisted content and are still accepted.
     ///
-    /// - Parameter equalPutsThrough: the last revision that an equal put may take; the numbers after it are left to
-    ///   what nobody can refuse, which is expiry and what comes from other nodes.
+    /// - Parameter equalPutsThrough: The highest revision that an equal put may use. Later revisions are reserved for
+    ///   expiries and remote operations, which cannot be rejected.
     package func refuseKeeping(_ error: RegistryError?, equalPutsThrough: Int64 = .max) {
         locked { state in
             state.core.keepingFailure = error
@@ -109,7 +109,8 @@ extension Registry {
 }
 
 extension Registry.State {
-    /// Gives up what was noted once it is too much, or once all of the store is to be kept anew.
+    /// Overflows the journal if too many records are pending, and discards the pending records once a full snapshot is
+    /// due.
     mutating func boundJournal() {
         guard let journal else { return }
         let waiting = max(

@@ -1,8 +1,10 @@
 import Synchronization
 
 extension Registry {
-    /// Makes a lease that may own many keys of one tenant (etcd v3). Nil lets the store choose an id. Throws
-    /// `leaseExists`, also when another tenant has one with this id: between nodes ids travel without their tenants.
+    /// Grants a lease that can be attached to many keys of one tenant (etcd v3). If `id` is nil, the store chooses one.
+    ///
+    /// Throws `leaseExists` if the ID is in use, even by another tenant, because lease IDs are replicated without their
+    /// tenant.
     package func grantLease(
         id: LeaseID?, milliseconds: Int64, in namespace: Namespace = .default
     ) throws(RegistryError) -> LeaseInfo {
@@ -14,17 +16,18 @@ extension Registry {
         }
     }
 
-    /// Ends a lease and deletes its keys in key order under one revision. Throws `unknownLease`, also for
-    /// those of other tenants.
+    /// Revokes a lease and deletes its keys, in key order and in one revision. Throws `unknownLease` if the lease does
+    /// not exist or belongs to another tenant.
     @discardableResult
     package func revokeLease(_ id: LeaseID, in namespace: Namespace = .default) throws(RegistryError) -> Receipt {
         let receipt = try write { (core, now) throws(RegistryError) in try core.revoke(id, in: namespace, now: now) }
-        // A lease without keys ends without a batch.
+        // Revoking a lease without keys produces no batch, but must still be persisted.
         position.count.add(1, ordering: .relaxed)
         return receipt
     }
 
-    /// Restarts a lease, a granted one or that of one entry. Throws `unknownLease`, also for those of other tenants.
+    /// Renews a granted or single-entry lease. Throws `unknownLease` if the lease does not exist or belongs to another
+    /// tenant.
     package func keepAlive(_ id: LeaseID, in namespace: Namespace = .default) throws(RegistryError) -> LeaseInfo {
         try perform { (core, now) throws(RegistryError) -> (LeaseInfo, StoreCore.Outcome?) in
             let result = try core.keepAlive(id, in: namespace, now: now)
@@ -32,8 +35,8 @@ extension Registry {
         }
     }
 
-    /// What is known of a lease, whosever it is; nil when it does not exist (any more), or when its external store has
-    /// not told its length yet.
+    /// Returns the state of any tenant's lease. Returns nil if it does not exist, or if it is mirrored and its duration
+    /// is not known yet.
     package func lease(_ id: LeaseID) -> LeaseInfo? {
         locked { state in
             guard let slot = state.core.leases.slot(of: id), state.core.leases.hasLength(slot) else { return nil }
@@ -41,35 +44,36 @@ extension Registry {
         }
     }
 
-    /// The same of a lease of a tenant; nil for those of others.
+    /// Like `lease(_:)`, but returns nil for another tenant's lease.
     package func lease(_ id: LeaseID, in namespace: Namespace) -> LeaseInfo? {
         lease(id).flatMap { $0.namespace.isOfSameTenant(as: namespace) ? $0 : nil }
     }
 
-    /// The ids of the leases that were granted by themselves, ascending. Those of single entries are left out unless
-    /// asked for. O(n log n).
+    /// Returns the IDs of granted leases in ascending order. Single-entry leases are included only if `includingOwn`.
+    /// O(n log n).
     ///
-    /// - Parameter namespace: whose; nil: all tenants'.
+    /// - Parameter namespace: The tenant to filter by, or nil for all tenants.
     package func leases(includingOwn: Bool = false, in namespace: Namespace? = nil) -> [LeaseID] {
         lockedLeases { state, slots in
             state.core.leases.ids(in: slots, sharedOnly: !includingOwn, of: namespace)
         }.sorted()
     }
 
-    /// How many entries a lease has; 0 when it does not exist. O(1).
+    /// Returns the number of entries attached to a lease, or 0 if it does not exist. O(1).
     package func keyCount(of id: LeaseID) -> Int {
         locked { state in state.core.leases.slot(of: id).map { state.core.leases.owner($0).count } ?? 0 }
     }
 
-    /// The entries of a lease in the order of namespace and key.
+    /// Returns the entries attached to a lease, sorted by namespace and key.
     package func keys(of id: LeaseID) -> [Entry] {
         let owner = locked { state in state.core.leases.slot(of: id).map { state.core.leases.owner($0) } }
         return owner?.entries ?? []
     }
 
-    /// The lease of an entry as it is now; nil when it has none or the entry is gone.
+    /// Returns the current state of an entry's lease, or nil if it has none or the lease has ended.
     package func leaseInfo(of entry: Entry) -> LeaseInfo? { entry.lease.flatMap { lease($0) } }
 
-    /// Monotonic milliseconds of the earliest deadline; nil when no lease runs. O(leases): for the simulator.
+    /// Returns the earliest deadline in monotonic milliseconds, or nil if no lease is running. O(leases). For the
+    /// simulator.
     package func nextDeadline() -> Int64? { state.withLock { $0.core.leases.nextDeadline() } }
 }

@@ -1,20 +1,21 @@
 import Synchronization
 
-/// The registry as the copy of an external store. Everything here needs `isMirror`.
+/// The interface for mirroring an external store. These methods require `isMirror`.
 extension Registry {
-    /// Takes over what happened in the external store, as one batch: readers see all of it or nothing.
+    /// Applies changes from the external store as one atomic batch.
     ///
     /// - Parameters:
-    ///   - spaces: in the order in which the batch is to tell of them; each namespace once.
-    ///   - revision: the store's.
-    ///   - restarts: the content was listed anew and nothing is known of how it came to be: resumable history begins
-    ///     here, and the revision may go back.
+    ///   - spaces: The changes by namespace, in the order in which the batch should list them. Each namespace may
+    ///     appear only once.
+    ///   - revision: The external store's revision.
+    ///   - restarts: Whether the changes come from a full relist. Resumable history then starts here, and the revision
+    ///     may go backwards.
     @discardableResult
     package func mirror(spaces: [MirroredSpace], revision: Int64, restarts: Bool = false) -> MirrorReceipt {
         let (told, receipt) = locked { state in
             let result = state.core.mirror(spaces, revision: revision, restarts: restarts, now: clock.now)
             var told = state.tell([result.outcome])
-            // Who waits for a revision of the other history would wait in vain.
+            // Wake all waiters, because the revisions that they are waiting for belong to the old history.
             if restarts { told.waiters += state.waiters.takeAll() }
             let receipt = MirrorReceipt(
                 receipt: result.outcome.receipt, newLeases: result.newLeases, refused: result.refused)
@@ -24,15 +25,16 @@ extension Registry {
         return receipt
     }
 
-    /// The same of the default namespace alone.
+    /// Applies external changes to the default namespace only.
     @discardableResult
     package func mirror(_ changes: [MirrorChange], revision: Int64, restarts: Bool = false) -> MirrorReceipt {
         mirror(spaces: [MirroredSpace(.default, changes)], revision: revision, restarts: restarts)
     }
 
-    /// Notes what the external store says of a lease: its length, and what is left of it, in milliseconds. Answers are
-    /// not cached beyond that; when it is over and the entries are still there, somebody has renewed the lease, and
-    /// half of its length bounds the answers. False when no key has the lease here.
+    /// Records a lease's duration and remaining time, in milliseconds, as reported by the external store.
+    ///
+    /// TTLs are capped at the remaining time. If the entries outlive it, the lease must have been renewed, and TTLs are
+    /// capped at half its duration. Returns false if no local key uses the lease.
     @discardableResult
     package func setMirroredLease(
         _ id: LeaseID, lengthMilliseconds: Int64, remainingMilliseconds: Int64
@@ -43,32 +45,33 @@ extension Registry {
         }
     }
 
-    /// Notes that the external store has a lease that does not run. False when no key has it here.
+    /// Marks a mirrored lease as suspended. Returns false if no local key uses it.
     ///
-    /// - Parameter renewedAt: Unix milliseconds.
+    /// - Parameter renewedAt: The time of the last renewal, in Unix milliseconds.
     @discardableResult
     package func suspendMirroredLease(_ id: LeaseID, lengthMilliseconds: Int64, renewedAt: Int64) -> Bool {
         locked { $0.core.suspendMirroredLease(id, length: lengthMilliseconds, renewedAt: renewedAt) }
     }
 
-    /// Notes a value of the external store that cannot be an entry here, under the key that it has there.
+    /// Records an external value that cannot be stored as an entry, under its key in the external store.
     package func noteSkipped(_ value: SkippedValue) {
         locked { $0.core.skipped.add(value) }
         onSkippedValue?(value)
     }
 
-    /// Forgets such a note.
+    /// Removes a record made by `noteSkipped`.
     package func forgetSkipped(_ namespace: Namespace, _ key: [UInt8]) {
         locked { $0.core.skipped.remove(namespace, key) }
     }
 
-    /// What is wrong inside the store; nil when nothing is. O(n log n): for tests.
+    /// A description of the first violated invariant, or nil if there is none. O(n log n). For tests.
     package var inconsistency: String? { state.withLock { $0.core.checkInvariants() } }
 
-    /// Whether a key of this copy has the lease.
+    /// Returns whether any key in the mirror uses the lease.
     package func hasLease(_ id: LeaseID) -> Bool { locked { $0.core.leases.slot(of: id) != nil } }
 
-    /// What intents would write, with the refusals they would meet in a store of our own; nothing is changed.
+    /// Returns the writes that `intents` would cause, without changing anything. Throws the same errors as the built-in
+    /// store would.
     package func plan(_ intents: [Intent]) throws(RegistryError) -> [PlannedWrite] {
         try locked { (state) throws(RegistryError) in try state.core.rehearse(intents, now: clock.now) }
     }

@@ -1,35 +1,36 @@
 import Synchronization
 
 extension Registry {
-    /// The entry of an exact key.
+    /// Returns the entry with exactly this key.
     package func entry(namespace: Namespace, key: [UInt8]) -> Entry? {
         locked { $0.core.entry(namespace, key: key) }
     }
 
-    /// The entry that the HTTP dialects show under this id.
+    /// Returns the entry with this instance ID.
     package func entry(namespace: Namespace, id: String) -> Entry? {
         locked { $0.core.entry(namespace, id: id) }
     }
 
-    /// How the HTTP dialects name an entry, also one that an etcd door wrote; nil when they do not show it.
+    /// Returns the identity under which the HTTP APIs list an entry, including one written through an etcd API, or nil
+    /// if they do not list it.
     package func identity(of entry: Entry) -> InstanceIdentity? { entry.identity }
 
-    /// The entries that the HTTP dialects show: of one service in key order, or all by service. O(log n + result).
+    /// Returns the instances of one service in key order, or all instances sorted by service. O(log n + result).
     package func instances(namespace: Namespace, service: String? = nil) -> [Entry] {
         read(namespace, count: { list in service.map { list.instanceCount(of: $0) } ?? list.count }) { list in
             list.instances(of: service)
         }
     }
 
-    /// The entries of a service and of those whose names differ from its own in letter case alone, by name and key.
+    /// Returns the instances of all services whose name matches `service` ignoring case, sorted by name and key.
     package func instances(namespace: Namespace, ofServiceInAnyCase service: String) -> [Entry] {
         serviceNames(namespace: namespace, inAnyCaseOf: service).flatMap {
             instances(namespace: namespace, service: $0)
         }
     }
 
-    /// The names of the services that have an instance and differ from `service` in letter case at most, in byte order.
-    /// Few, however many services there are.
+    /// Returns the names of the existing services that match `service` ignoring case, in byte order. The cost depends
+    /// on the number of matches, not of services.
     package func serviceNames(namespace: Namespace, inAnyCaseOf service: String) -> [String] {
         locked { state in
             guard let index = state.core.namespaces[namespace] else { return [] }
@@ -49,7 +50,7 @@ extension Registry {
         }
     }
 
-    /// Reads a list of instances: at once when there are few, else from a copy while others use the store.
+    /// Reads from the service index: under the lock if the result is small, and otherwise from a snapshot.
     private func read<Value: Sendable>(
         _ namespace: Namespace, count: (OrderedTree<ServiceOrder>) -> Int,
         _ body: (OrderedTree<ServiceOrder>) -> [Value]
@@ -67,7 +68,8 @@ extension Registry {
     /// All namespaces of all tenants that have entries, in byte order.
     package func namespaces() -> [Namespace] { locked { Array($0.core.namespaces.keys) }.sorted() }
 
-    /// The last changes of one namespace, or of all, the newest first: up to `limit`, of those among the last `reach`.
+    /// Returns up to `limit` recent changes in one namespace (or in all, if nil), newest first. Searches only the last
+    /// `reach` changes.
     package func latestChanges(
         in namespace: Namespace?, limit: Int, reach: Int = 4_096
     ) -> [(revision: Int64, change: Change)] {
@@ -88,26 +90,26 @@ extension Registry {
         return Array(found.prefix(limit))
     }
 
-    /// The value bytes of an entry: as put, or SkyDNS JSON rendered now.
+    /// Returns an entry's value: the raw bytes as written, or else its registration encoded as SkyDNS JSON.
     package func value(of entry: Entry) -> [UInt8] { StoreCore.value(of: entry) }
 
-    /// Entries with keys in `lower ..< upper` (nil: to the end), in key order. The count of all is exact and cheap
-    /// whatever the limit.
+    /// Returns the entries with keys in `lower ..< upper` (nil for no upper bound), in key order. The total count is
+    /// exact and cheap regardless of `limit`.
     package func range(
         namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int = .max
     ) -> RangeResult {
         locked { $0.core.read(namespace, lower: lower, upper: upper, limit: limit) }.result
     }
 
-    /// Values under the domain, or where SkyDNS looks for services, that the DNS cannot use: up to
-    /// `limits.skippedValuesKept` of each tenant, in key order.
+    /// Returns the values in the service key space that the DNS server cannot use, in key order and up to
+    /// `limits.skippedValuesKept` per tenant.
     ///
-    /// - Parameter namespace: nil for all.
+    /// - Parameter namespace: The namespace to filter by, or nil for all.
     package func skippedValues(in namespace: Namespace? = nil) -> [SkippedValue] {
         locked { $0.core.skipped.all(of: namespace) }
     }
 
-    /// How many there are of each namespace that has any, of the first `limit` of these.
+    /// Returns the number of skipped values for the first `limit` namespaces that have any.
     package func skippedCounts(limit: Int) -> [(namespace: Namespace, count: Int)] {
         locked { $0.core.skipped.counts(limit: limit) }
     }

@@ -1,13 +1,13 @@
 import Synchronization
 
-/// The registry as one of a cluster's. Nothing here waits or talks: values go in and come out.
+/// The interface for replication. These methods do no I/O; the caller exchanges their values with peers.
 extension Registry {
-    // MARK: Begin
+    // MARK: Setup
 
-    /// Begins to keep what replication asks for: about 20 bytes per entry and one hash per write. O(n log n), at once;
-    /// before the node talks to others.
+    /// Builds the replication indexes, which cost about 20 bytes per entry and one hash per write. Takes O(n log n) in
+    /// a single lock hold, so call it before contacting peers.
     ///
-    /// - Parameter hashKey: the same on all nodes of the cluster.
+    /// - Parameter hashKey: The key for digests, which must be the same on all nodes of the cluster.
     package func startReplicating(hashKey: KeyedHash.Key = .shared) {
         state.withLock { $0.core.startReplicating(hashKey: hashKey) }
     }
@@ -20,7 +20,7 @@ extension Registry {
 
     // MARK: Operations
 
-    /// Takes over operations of other nodes; the greatest version of each key stays.
+    /// Merges operations from other nodes, retaining the greatest version of each key.
     @discardableResult
     package func merge(_ operations: [RemoteOperation]) -> MergeReceipt {
         let values = LongValues(
@@ -38,23 +38,23 @@ extension Registry {
         return told.outcomes[0].mergeReceipt
     }
 
-    /// The last word on a key, as others take it over: its entry, or the tombstone of it.
+    /// Returns a key's entry or tombstone as an operation to send to peers.
     package func operation(namespace: Namespace, key: [UInt8]) -> RemoteOperation? {
         locked { $0.core.operation(namespace, key) }
     }
 
-    /// The operations that this node has taken over, and its own.
+    /// Returns the causal context: the remote operations that this node has applied, plus its own.
     package func context() -> CausalContext { locked { $0.core.wholeContext } }
 
     // MARK: Digests
 
-    /// In two numbers what this node has. O(origins).
+    /// Returns a two-hash summary of this node's state. O(origins).
     package func summary() -> ReplicaSummary { locked { $0.core.summary() } }
 
-    /// By origin what this node has. O(origins).
+    /// Returns a per-origin digest of this node's state. O(origins).
     package func digest() -> ReplicaDigest { locked { $0.core.digest() } }
 
-    /// Whether a peer has what this node has.
+    /// Returns whether a peer's summary equals this node's. A match counts as a successful sync.
     package func agrees(with summary: ReplicaSummary) -> Bool {
         locked { state in
             let agrees = state.core.summary() == summary
@@ -63,7 +63,7 @@ extension Registry {
         }
     }
 
-    /// What a peer's digest says about this node.
+    /// Compares a peer's digest with this node's state to decide whether a sync is needed.
     package func compare(with digest: ReplicaDigest) -> DigestVerdict {
         locked { state in
             let verdict = state.core.compare(with: digest)
@@ -74,14 +74,15 @@ extension Registry {
 
     // MARK: Sessions
 
-    /// Begins to tell a peer what it lacks.
+    /// Opens the sending side of a sync session, for a peer with the given causal context.
     ///
-    /// - Parameter isRepair: as the peer's session says: everything that is shown and remembered here.
+    /// - Parameter isRepair: Whether the peer requested a repair, in which all entries and tombstones are sent.
     package func openSync(to peer: CausalContext, isRepair: Bool = false) -> SyncSource {
         locked { $0.core.openSync(to: peer, isRepair: isRepair) }
     }
 
-    /// The next page of a session: at most `operationsMax` operations and about `bytesMax` bytes. Nil after the last.
+    /// Returns the session's next page, with at most `operationsMax` operations and about `bytesMax` bytes, or nil
+    /// after the last page.
     package func nextPage(
         of source: inout SyncSource, operationsMax: Int = 1024, bytesMax: Int = 256 << 10
     ) -> SyncPage? {
@@ -93,14 +94,14 @@ extension Registry {
         return page
     }
 
-    /// Begins to take over what a peer has: `context` of the session is what to ask it with.
+    /// Opens the receiving side of a sync session. Send the session's `context` to the peer as the request.
     ///
     /// - Parameters:
-    ///   - isRepair: for `DigestVerdict.diverged`: the sender is asked for everything, and it is taken over even where
-    ///     this node's context says that it is known. Do so on one of two nodes at a time: when both repair themselves
-    ///     at once, they may only change places.
-    ///   - mayHold: whether a store that never had anything may wait for the last page, to be filled at once. Who gives
-    ///     such a session up calls `takeHeld`.
+    ///   - isRepair: Use this after `DigestVerdict.diverged`. The peer sends everything, and it is merged even if this
+    ///     node's context already contains it. Repair only one of the two nodes at a time, or they may just swap
+    ///     states.
+    ///   - mayHold: Whether a store that has always been empty may buffer pages and load them in bulk at the end. A
+    ///     caller that abandons such a session must call `takeHeld`.
     package func beginSession(isRepair: Bool = false, mayHold: Bool = false) -> SyncSession {
         locked { state in
             var session = SyncSession(context: state.core.wholeContext, isRepair: isRepair, limits: limits)
@@ -110,8 +111,10 @@ extension Registry {
         }
     }
 
-    /// Takes over a page. With the last missing one the session ends: entries that the sender of a reset session knew
-    /// and does not have go, then its whole context is joined. A page that was there before does nothing.
+    /// Applies one page of a sync session. Duplicate pages are ignored.
+    ///
+    /// The session ends once all pages have arrived. A reset session then discards the entries that the sender has seen
+    /// but no longer has. Finally the sender's context is merged into this node's.
     @discardableResult
     package func receive(_ page: SyncPage, in session: inout SyncSession) throws(SyncError) -> SyncProgress {
         guard try session.admit(page) else { return SyncProgress(receipt: .nothing(revision: revision), state: .open) }
@@ -150,7 +153,8 @@ extension Registry {
         return progress
     }
 
-    /// Nil for a repair by somebody who lacks removals that are forgotten here: what was removed would come back.
+    /// Merges a page. Returns nil if a repair's sender has missed removals whose tombstones this node has discarded,
+    /// because merging would resurrect those entries.
     private func take(_ page: SyncPage, in session: SyncSession) -> MergeReceipt? {
         guard session.isRepairing, !session.isRejoining, let heard = session.resetContext else {
             return merge(page.operations)
@@ -159,7 +163,7 @@ extension Registry {
             guard page.opening == nil || state.core.remembersAll(heard) else { return nil }
             let last = state.core.clock.sequence
             let told = state.tell([state.core.repair(page.operations, heard: heard, now: clock.now)])
-            // A number that was given must be kept, also where no entry shows it.
+            // Persist a newly issued sequence number, even if no entry carries it.
             if state.core.clock.sequence != last { state.journal?.noteOther() }
             return told
         }
@@ -168,12 +172,12 @@ extension Registry {
         return told.outcomes[0].mergeReceipt
     }
 
-    // MARK: Rules of time
+    // MARK: Write restrictions
 
-    /// Refuses what would make versions, with `unavailable`, or allows it again (nil).
+    /// Rejects writes that need a new version with `unavailable`. Pass nil to allow them again.
     package func setFence(_ fence: WriteFence?) { locked { $0.core.fence = fence } }
 
-    /// How many instances a namespace may hold from now on; -1 sets no bound. What is there stays.
+    /// Sets the maximum number of instances per namespace, or -1 for no limit. Existing instances are not removed.
     package func setNamespaceCapacity(_ capacity: Int) { locked { $0.core.limits.namespaceCapacity = capacity } }
 }
 
@@ -193,7 +197,7 @@ extension MergeReceipt {
         MergeReceipt(receipt: .nothing(at: revision), fresh: [], refused: 0)
     }
 
-    /// Takes in what a further step did.
+    /// Appends the changes of a later step.
     mutating func add(_ other: Receipt) {
         receipt = Receipt(revision: other.revision, changes: receipt.changes + other.changes)
     }

@@ -1,26 +1,27 @@
 import Synchronization
 
-/// The row of revisions that this node gives; `RevisionRow` says how it goes.
+/// This node's revision sequence. See `RevisionRow` for the rules.
 extension Registry {
-    /// What a revision means that a client names.
+    /// Classifies a revision supplied by a client.
     package func meaning(ofRevision number: Int64) -> RevisionMeaning {
         state.withLock { $0.core.row.meaning(of: number, current: $0.core.revision) }
     }
 
-    /// Whether who asks for what happened from a revision on can be told all of it, as far as the feed goes back.
+    /// Returns whether a watch from this revision would miss nothing, provided that the change feed goes back far
+    /// enough.
     package func canFollow(fromRevision number: Int64) -> Bool {
         state.withLock { $0.core.row.canFollow(from: number, current: $0.core.revision) }
     }
 
-    /// Whether revisions are those of a gossip cluster.
+    /// Whether this node issues the clock-based revisions of a gossip cluster.
     package var followsClock: Bool { state.withLock { $0.core.row.followsClock } }
 
-    /// Begins the row, or goes on with that of an earlier process. To be called before clients are served, and not for
-    /// a mirror.
+    /// Starts the revision sequence, or continues a restored one. Call this before serving clients, and not for a
+    /// mirror.
     ///
     /// - Parameters:
-    ///   - start: Unix milliseconds from which the first revision follows, where there is none yet.
-    ///   - mark: this node's in a gossip cluster; 0 for a node alone.
+    ///   - start: The Unix time in milliseconds from which the first revision is derived, if there is none yet.
+    ///   - mark: This node's revision tag in a gossip cluster, or 0 for a standalone node.
     package func beginRevisions(at start: Int64, mark: UInt8) {
         move { core, clock in
             let first = CommonRevisions.byClock(like: 0, unixMilliseconds: start)
@@ -46,7 +47,7 @@ extension Registry {
         }
     }
 
-    /// Takes a revision at which nothing happens; observers hear of it.
+    /// Moves to the revision that `choose` returns, and notifies observers with an empty batch.
     @discardableResult
     private func move(_ choose: (inout StoreCore, RegistryClock) -> Int64) -> Int64 {
         let told = state.withLock { state -> Told in
@@ -62,8 +63,8 @@ extension Registry {
         return told.revision
     }
 
-    /// As `changes`, with the revision that the caller has been told through with them: that of the store, unless more
-    /// changes wait.
+    /// Like `changes`, but also returns the revision that the batches bring the caller up to. That is the store's
+    /// revision unless more changes remain.
     package func news(after: Int64, limit: Int) throws(RegistryError) -> (batches: [ChangeBatch], through: Int64) {
         let (part, current) = try locked { (state) throws(RegistryError) in
             (try state.core.part(after: after, limit: limit), state.core.revision)
@@ -71,20 +72,21 @@ extension Registry {
         return (part.batches, part.count < limit ? current : part.lastRevision ?? current)
     }
 
-    // MARK: Over restarts
+    // MARK: Persistence
 
-    /// Puts back what an earlier process has kept, as `restore(_:isRenamed:)`, and goes on with its revisions.
+    /// Restores persisted content like `restore(_:isRenamed:)`, and continues its revision sequence.
     ///
     /// - Parameters:
-    ///   - history: how it came to be; nil when that is not known, or not all of it was kept: then the start is a
-    ///     compaction, and clients read anew.
-    ///   - reserved: the greatest revision that clients may have been told; nil when none was told that is not kept.
+    ///   - history: The persisted change history, or nil if it is missing or incomplete. Without it, the restart acts
+    ///     as a compaction and clients must read the current state again.
+    ///   - reserved: The highest revision that clients may have seen, or nil if every revision that they saw was
+    ///     persisted.
     package func restore(
         _ content: KeptContent, history: KeptHistory?, isRenamed: Bool, above reserved: Int64?
     ) -> Int {
         state.withLock { state in
             guard let history else {
-                // A damaged file may have lost what it had reserved, and not its entries.
+                // A damaged file may have lost its revision reservation but not its entries.
                 let greatest = content.entries.lazy.compactMap { $0.revisions?.modified }.max() ?? 0
                 return state.core.breakRow(above: max(reserved ?? 0, greatest), clock)
             }
@@ -98,17 +100,19 @@ extension Registry {
                 state.core.remember(history)
                 if let reserved { state.core.breakRow(above: reserved, clock) }
             } else if state.core.feed.compactedRevision > 0 {
-                // Who begins to watch now, and asks again from this very revision on, must not be too late.
+                // Move past the compacted revision, so that a new watch that resumes from the current revision is not
+                // rejected.
                 state.core.breakRow(above: state.core.revision, clock)
             }
         }
         return refused
     }
 
-    /// Changes that are still known, to be kept: those after `revision`, or all when some since then are not.
+    /// Returns a page of the change history to persist: the changes after `revision`, or all available ones if some of
+    /// those were compacted.
     ///
-    /// - Parameter limit: about how many changes at once.
-    /// - Returns: the changes, the revision after which they are all, and the one through which.
+    /// - Parameter limit: The approximate number of changes per page.
+    /// - Returns: The batches and the range of revisions that they cover.
     package func changesToKeep(after revision: Int64?, through last: Int64, limit: Int = 1024) -> ChangesToKeep {
         locked { state -> ChangesToKeep in
             let known = state.core.feed.compactedRevision
@@ -125,8 +129,8 @@ extension Registry {
         }
     }
 
-    /// Entries as they are now, to be kept again since only their revisions have changed; those that were put since are
-    /// left out.
+    /// Returns journal records for entries that must be persisted again because only their revisions changed. Entries
+    /// that have been written since are omitted.
     package func notes(of entries: [(namespace: Namespace, key: [UInt8], modified: Int64)]) -> [EntryNote] {
         locked { state -> [EntryNote] in
             state.core.steps.add(entries.count)
@@ -140,19 +144,20 @@ extension Registry {
     }
 }
 
-/// A part of the changes that the store remembers.
+/// A page of the change history, for persistence.
 package struct ChangesToKeep: Sendable {
-    /// All changes after this revision are in this part or a later one.
+    /// Every change after this revision is in this page or a later one.
     package let after: Int64
     package let through: Int64
     package let batches: [ChangeBatch]
-    /// The revision through which the store has forgotten its changes.
+    /// The revision through which the store's history has been compacted.
     package let compacted: Int64
     package let stretches: [RevisionStretch]
 }
 
 extension StoreCore {
-    /// Begins another stretch of the row, above a number and by the clock, since what was told before may be lost.
+    /// Starts a new stretch of revisions above both `number` and the clock, because changes that clients saw may have
+    /// been lost.
     fileprivate mutating func breakRow(above number: Int64, _ clock: RegistryClock) {
         let last = revision
         let known = max(number, last)

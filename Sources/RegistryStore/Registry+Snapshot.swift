@@ -7,14 +7,14 @@ package struct RegistrySnapshot: Sendable {
     /// The namespaces of every kind that have entries, in byte order.
     package var namespaces: [Namespace] { trees.keys.sorted() }
 
-    /// In key order.
+    /// Returns a namespace's entries in key order.
     package func entries(in namespace: Namespace) -> [Entry] { trees[namespace]?.elements ?? [] }
 
     package func entry(namespace: Namespace, key: [UInt8]) -> Entry? { trees[namespace]?.find(key) }
 }
 
 extension Registry {
-    /// O(number of namespaces).
+    /// Takes a snapshot in O(number of namespaces).
     package func snapshot() -> RegistrySnapshot {
         locked { RegistrySnapshot(revision: $0.core.revision, trees: $0.core.namespaces.mapValues { $0.byKey }) }
     }

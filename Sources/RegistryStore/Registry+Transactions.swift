@@ -1,15 +1,15 @@
 import Synchronization
 
 extension Registry {
-    /// How often the conditions of one transaction are looked at before it is given up: each time somebody has changed
-    /// what they are about.
+    /// The most times that a transaction's conditions are evaluated outside the lock before it fails. Each retry means
+    /// that a concurrent write invalidated the result.
     private static let looksMax = 16
 
-    /// Runs steps as one batch: under one revision, each seeing what those before it did, all or nothing. When no step
-    /// changes anything there is no new revision.
+    /// Runs steps atomically in one revision, each seeing the effects of earlier steps. If no step changes anything, no
+    /// revision is used.
     ///
-    /// Others wait for the writes and for short reads. Long ranges are read, and conditions over many keys looked at,
-    /// while the store is free; what changed meanwhile is looked at again before the first step.
+    /// Only writes and small reads hold the lock. Large ranges and conditions over many keys are read from snapshots,
+    /// and the conditions are revalidated against concurrent changes before the first step runs.
     package func transact(_ steps: [Step]) throws(RegistryError) -> (results: [StepResult], receipt: Receipt) {
         let values = LongValues(steps.lazy.flatMap(\.written), reader)
         var findings: ConditionFindings = [:]
@@ -31,8 +31,8 @@ extension Registry {
         }
     }
 
-    /// Entries with keys in `lower ..< upper` (nil: to the end) as they were after an earlier revision. Throws
-    /// `compacted` when the changes since are not kept any more, and `futureRevision`.
+    /// Returns the entries with keys in `lower ..< upper` (nil for no upper bound) as of an earlier revision. Throws
+    /// `compacted` if that history is no longer available, or `futureRevision`.
     package func range(
         namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int = .max, at revision: Int64
     ) throws(RegistryError) -> RangeResult {

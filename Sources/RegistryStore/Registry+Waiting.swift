@@ -2,13 +2,13 @@ import Synchronization
 
 /// Tasks that wait for a revision, bounded by `RegistryLimits.maxWaiters`.
 struct ChangeWaiters {
-    /// Resumed with the revision, or with nil when there is no room.
+    /// Resumed with the current revision, or with nil if there are too many waiters.
     typealias Continuation = CheckedContinuation<Int64?, Never>
 
     private var waiting: [UInt64: Waiter] = [:]
 
     private struct Waiter {
-        /// Wakes at a greater revision.
+        /// The waiter is resumed when the revision exceeds this.
         let after: Int64
         let continuation: Continuation
     }
@@ -21,16 +21,16 @@ struct ChangeWaiters {
 
     mutating func remove(_ id: UInt64) -> Continuation? { waiting.removeValue(forKey: id)?.continuation }
 
-    /// All of them, taken out.
+    /// Removes and returns all waiters.
     mutating func takeAll() -> [Continuation] {
         defer { waiting = [:] }
         return waiting.values.map(\.continuation)
     }
 
-    /// Those that wait for less than `revision`, taken out.
+    /// Removes and returns the waiters that `revision` satisfies.
     mutating func take(before revision: Int64) -> [Continuation] {
         guard !waiting.isEmpty else { return [] }
-        // Nearly always all of them wait for the very next change.
+        // Nearly always, every waiter is waiting for the very next change.
         let ready = waiting.values.filter { $0.after < revision }.map(\.continuation)
         if ready.count == waiting.count {
             waiting = [:]
@@ -42,15 +42,16 @@ struct ChangeWaiters {
 }
 
 extension Registry {
-    /// Waits until the revision is greater than `after` and gives it. Returns at once when it is already, or, with the
-    /// revision of the moment, when the task is cancelled. No change between the caller's last look and the call is
-    /// lost. Throws `limitExceeded` (`waiters`) when too many wait.
+    /// Waits until the revision is greater than `after`, and returns it.
+    ///
+    /// Returns immediately if it already is, so a change between the caller's last read and this call is not missed. On
+    /// cancellation, returns the current revision. Throws `limitExceeded` (`waiters`) if there are too many waiters.
     package func waitForChange(after: Int64) async throws(RegistryError) -> Int64 {
         let id = Self.nextWaiter.wrappingAdd(1, ordering: .relaxed).newValue
         let revision = await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: ChangeWaiters.Continuation) in
                 let early = state.withLock { state -> Int64?? in
-                    // A cancellation before this point found no waiter to wake, so it is looked at here.
+                    // An earlier cancellation found no waiter to resume, so check for it here.
                     if state.core.revision > after || Task.isCancelled { return .some(state.core.revision) }
                     if state.waiters.count >= limits.maxWaiters { return .some(nil) }
                     state.waiters.add(id, after: after, continuation)

@@ -1,17 +1,18 @@
 import Basics
 import Synchronization
 
-/// Told of every batch, in revision order and without gaps.
+/// Receives every batch of changes, in revision order and without gaps.
 ///
-/// Called by the writer while it holds the store: what it does delays all writes, and it must not call the `Registry`
-/// (reading `LeaseDeadlines` is fine).
+/// The writer calls observers while holding the store's lock. An observer therefore delays all writes and must not call
+/// the `Registry`, although it may read `LeaseDeadlines`.
 package protocol RegistryObserver: AnyObject, Sendable {
-    /// Takes one batch. The first one after `addObserver` is the whole content.
+    /// Handles one batch. The first batch after `addObserver` contains all existing entries.
     func registryDidChange(_ batch: ChangeBatch)
-    /// Whether the first batch is looked at; else it has no changes, for a million takes its time.
+    /// Whether the observer needs the existing entries. If false, the first batch is empty, which saves time in a large
+    /// store.
     var readsContent: Bool { get }
-    /// Called after a long batch (`ChangeBatch.isLong`), when others can use the store again and before its writer is
-    /// answered: for work that only the writer has to wait for.
+    /// Called after a long batch (`ChangeBatch.isLong`), once the lock is released but before the write returns. Use it
+    /// for work that should delay only that writer.
     func finishLongBatch()
     /// Takes entries that were replaced by copies with a newer version. Nothing that clients see has changed, and the
     /// revision stays. Observers that hold on to entries can release the old ones.
@@ -24,46 +25,46 @@ extension RegistryObserver {
     package func registryDidRestamp(_ changes: [Change]) {}
 }
 
-/// The registry: the one store of all doors, with one serial writer.
+/// The thread-safe store behind all APIs. Writes are serialized.
 ///
-/// All calls are synchronous, safe from any thread, and short: O(log n) per key unless said otherwise. A write returns
-/// after every observer has seen it. What takes long is done in parts or from a copy, so that others never wait for
-/// more than a bounded number of steps (`RegistryCounts.lockSteps`).
+/// Calls are synchronous and short: O(log n) per key unless noted otherwise. A write returns after every observer has
+/// seen it. Long operations run in chunks or on a snapshot, so the work per lock hold is limited (see
+/// `RegistryCounts.lockSteps`).
 package final class Registry: Sendable {
     package let layout: KeyLayout
-    /// The name of this node in the cluster, and the home of the leases it counts.
+    /// The name of this node in the cluster, which is recorded as the owner of its leases.
     package let node: String
     /// The deadlines of all leases, to be read without a lock.
     package let deadlines: LeaseDeadlines
-    /// At the start: `setNamespaceCapacity` changes one of them.
+    /// The limits at startup. `setNamespaceCapacity` does not update this copy.
     package let limits: RegistryLimits
-    /// Whether an external store holds the truth: then only `mirror` changes this copy of it, every other write throws
-    /// `invalid`, and revisions are that store's.
+    /// Whether the registry mirrors an external store. If so, only `mirror` changes it, all other writes throw
+    /// `invalid`, and revisions are the external store's.
     package let isMirror: Bool
     let clock: RegistryClock
     let state: SharedStore<State>
     let position = JournalPosition()
-    /// Leases that have run out and wait for their end.
+    /// Expired leases that `expireDue` has collected but not removed yet.
     let due = Mutex<ArraySlice<LeaseID>>([])
     let onSkippedValue: (@Sendable (SkippedValue) -> Void)?
 
     struct State: ~Copyable {
         var core: StoreCore
         var observers: [any RegistryObserver] = []
-        /// Those of one tenant, by that of its registrations.
+        /// Per-tenant observers, keyed by the tenant's registrations namespace.
         var tenantObservers: [Namespace: [any RegistryObserver]] = [:]
         var waiters = ChangeWaiters()
-        /// Nil while nobody keeps the registry on a disk.
+        /// Nil if persistence is off.
         var journal: StoreJournal?
         var discardHandler: DiscardHandler?
         var lockSteps = LockSteps()
     }
 
     /// - Parameters:
-    ///   - origin: random per process start.
-    ///   - isMirror: whether the registry is the copy of an external store.
-    ///   - onSkippedValue: called once for each value put that the DNS cannot use although it lies where it looks;
-    ///     outside the store, after the write.
+    ///   - origin: A random ID for this process, different on every start.
+    ///   - isMirror: Whether the registry mirrors an external store.
+    ///   - onSkippedValue: Called once for each value written under a service key that the DNS server cannot use. It
+    ///     runs after the write, without the lock.
     package init(
         layout: KeyLayout, node: String, origin: UInt64, limits: RegistryLimits = .init(),
         clock: RegistryClock = .system, isMirror: Bool = false,
@@ -82,7 +83,7 @@ package final class Registry: Sendable {
 
     // MARK: Writing
 
-    /// Applies a batch of wishes, all or nothing, under one revision.
+    /// Applies a batch of intents atomically, in one revision.
     @discardableResult
     package func apply(_ intents: [Intent]) throws(RegistryError) -> Receipt {
         let values =
@@ -90,16 +91,15 @@ package final class Registry: Sendable {
         return try write(values) { (core, now) throws(RegistryError) in try core.apply(intents, now: now) }
     }
 
-    /// Heartbeat by the id of the HTTP dialects: restarts the entry's lease if it has one and publishes nothing.
-    /// Throws `notFound` when there is no such instance (any more).
+    /// Handles a heartbeat for an instance ID: renews the entry's lease, if it has one, without publishing a change.
+    /// Throws `notFound` if the instance does not exist.
     package func renew(namespace: Namespace, id: String) throws(RegistryError) {
         try perform { (core, now) throws(RegistryError) -> ((), StoreCore.Outcome?) in
             ((), try core.renew(namespace, id: id, now: now))
         }
     }
 
-    /// The same for those who may not wait: false when somebody else has the store just now, or when the lease is
-    /// counted elsewhere.
+    /// A non-blocking `renew`. Returns false and does nothing if the lock is busy or another node owns the lease.
     package func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool {
         try checkWritable()
         return try state.withLockIfFree { (state) throws(RegistryError) -> Bool in
@@ -107,7 +107,7 @@ package final class Registry: Sendable {
         } ?? false
     }
 
-    /// Runs something while nobody else uses the store, and notes how much that is.
+    /// Runs `body` under the store's lock and records the steps that it took.
     func locked<Value: Sendable, Failure: Error>(
         _ body: (inout State) throws(Failure) -> Value
     ) throws(Failure) -> Value {
@@ -117,7 +117,7 @@ package final class Registry: Sendable {
         }
     }
 
-    /// Runs a write of the core and everything that belongs to one.
+    /// Runs a write on the core under the lock, then notifies observers and waiters.
     func write(
         _ values: LongValues = LongValues(),
         _ body: (inout StoreCore, Moment) throws(RegistryError) -> StoreCore.Outcome
@@ -128,7 +128,7 @@ package final class Registry: Sendable {
         }
     }
 
-    /// As `write`, for calls that give something else and need not have written.
+    /// Like `write`, for calls that return another value and may not write anything.
     func perform<Value: Sendable>(
         _ values: LongValues = LongValues(),
         _ body: (inout StoreCore, Moment) throws(RegistryError) -> (Value, StoreCore.Outcome?)
@@ -146,15 +146,15 @@ package final class Registry: Sendable {
 
     package var reader: ValueReader { ValueReader(layout: layout, tagsMax: limits.maxTags) }
 
-    /// Throws when only an external store may be written.
+    /// Throws if this is a mirror, which must be written through its external store.
     func checkWritable() throws(RegistryError) {
         if isMirror { throw .registrationsOnly("elsewhere") }
     }
 
-    /// What is left to do of writes once the store is free again.
+    /// The work that remains for a write after the lock is released.
     struct Told: Sendable {
         let outcomes: [StoreCore.Outcome]
-        /// Those with work that has waited until now.
+        /// The observers whose `finishLongBatch` must be called.
         let observers: [any RegistryObserver]
         var waiters: [ChangeWaiters.Continuation]
         let revision: Int64
@@ -167,9 +167,9 @@ package final class Registry: Sendable {
         for outcome in told.outcomes { for value in outcome.skipped { onSkippedValue(value) } }
     }
 
-    // MARK: Following
+    // MARK: Observing
 
-    /// Adds an observer, which sees the whole content as one batch at once and every later batch as it happens.
+    /// Adds an observer. It immediately receives all entries as one batch, and then every later batch.
     package func addObserver(_ observer: any RegistryObserver) {
         state.withLock { state in
             let content =
@@ -181,8 +181,11 @@ package final class Registry: Sendable {
         }
     }
 
-    /// Adds an observer of one tenant. Of the default one it sees everything, as `addObserver` says. Of another it sees
-    /// the batches that change anything of that tenant, or restart the history, after an empty one of this moment.
+    /// Adds an observer for one tenant.
+    ///
+    /// For the default tenant this equals `addObserver(_:)` and observes everything. Any other tenant's observer first
+    /// receives an empty batch with the current revision, then the batches that affect the tenant or restart the
+    /// history.
     package func addObserver(_ observer: any RegistryObserver, of namespace: Namespace) {
         guard namespace != .default else { return addObserver(observer) }
         state.withLock { state in
@@ -191,28 +194,28 @@ package final class Registry: Sendable {
         }
     }
 
-    /// Lets go of the observers of a tenant that is not the default one.
+    /// Removes the observers of a tenant other than the default one.
     package func removeObservers(of namespace: Namespace) {
-        // What they hold is freed when others can use the store again.
+        // Return them from the closure, so that they are freed after the lock is released.
         _ = state.withLock { $0.tenantObservers.removeValue(forKey: namespace.with(.registrations)) }
     }
 
-    /// The batches after a revision, whole and in order, until `limit` changes are reached. Throws `compacted` when
-    /// some are not kept any more, and `futureRevision`.
+    /// Returns whole batches after a revision, in order, until `limit` changes are reached. Throws `compacted` if some
+    /// are no longer available, or `futureRevision`.
     package func changes(after: Int64, limit: Int = .max) throws(RegistryError) -> [ChangeBatch] {
         try locked { (state) throws(RegistryError) in try state.core.part(after: after, limit: limit) }.batches
     }
 
-    /// Forgets the history up to and including a revision. Throws `compacted` and `futureRevision` as etcd does.
+    /// Discards the history up to and including a revision. Throws `compacted` and `futureRevision` as etcd does.
     package func compact(through: Int64) throws(RegistryError) {
         try locked { (state) throws(RegistryError) in try state.core.compact(through: through) }
         while !locked({ $0.core.dropCompacted() }) { state.giveWay() }
     }
 
-    /// Revision of the last batch; 0 before the first.
+    /// The revision of the last batch, or 0 before the first.
     package var revision: Int64 { locked { $0.core.revision } }
 
-    /// One consistent reading of all sizes and counters.
+    /// Returns a consistent snapshot of all sizes and counters.
     package func counts() -> RegistryCounts {
         state.withLock { state in
             var counts = state.core.counts()
@@ -225,7 +228,7 @@ package final class Registry: Sendable {
 }
 
 extension Registry.State {
-    /// Shows batches to the observers and collects who waits for them.
+    /// Journals the outcomes, notifies observers, and collects the waiters to resume after the lock is released.
     mutating func tell(_ outcomes: [StoreCore.Outcome]) -> Registry.Told {
         var hasChanged = false
         var concerned: [any RegistryObserver] = []

@@ -1,8 +1,8 @@
 import Glibc
 
 extension RegistryClock {
-    /// The clocks of the operating system. The monotonic one is the one `SystemTime.monotonicMilliseconds` reads, so
-    /// that readers of `LeaseDeadlines` compare like with like.
+    /// The operating system's clocks. The monotonic clock is `SystemTime.monotonicMilliseconds`, which readers of
+    /// `LeaseDeadlines` use as well.
     package static let system: RegistryClock = {
         var clock = RegistryClock(
             monotonicMilliseconds: { SystemTime.monotonicMilliseconds() },
@@ -14,14 +14,14 @@ extension RegistryClock {
 
 /// The system's clocks.
 package enum SystemTime {
-    /// `CLOCK_BOOTTIME`: it never goes back, and unlike `CLOCK_MONOTONIC` it goes on while the machine is suspended, so
-    /// that this is a standstill like any other (`StandstillWatch`).
+    /// Reads `CLOCK_BOOTTIME`. Unlike `CLOCK_MONOTONIC` it advances while the machine is suspended, so
+    /// `StandstillWatch` detects a suspend like any other pause.
     package static func monotonicMilliseconds() -> Int64 { milliseconds(CLOCK_BOOTTIME) }
 
     /// `CLOCK_REALTIME`, milliseconds since 1970-01-01 UTC.
     package static func unixMilliseconds() -> Int64 { milliseconds(CLOCK_REALTIME) }
 
-    /// The same in nanoseconds, for what is measured as well as told.
+    /// Reads `CLOCK_REALTIME` in nanoseconds since 1970, for timestamps that are also used to measure durations.
     package static func unixNanoseconds() -> Int64 {
         let time = time(CLOCK_REALTIME)
         return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)

@@ -1,6 +1,6 @@
-/// A point in time as the store needs it: leases count on the monotonic clock, versions on the wall clock.
+/// A point in time on both clocks. Leases use the monotonic clock, and versions use the wall clock.
 package struct Moment: Hashable, Sendable {
-    /// Milliseconds of a clock that never goes back; its zero has no meaning.
+    /// Milliseconds on the monotonic clock, from an arbitrary starting point.
     package var monotonic: Int64
     /// Milliseconds since 1970-01-01 UTC.
     package var unix: Int64
@@ -14,9 +14,9 @@ package struct Moment: Hashable, Sendable {
     }
 }
 
-/// Where the store's time comes from. Tests and the simulator pass a virtual one.
+/// The store's time source. Tests and the simulator pass a virtual clock.
 package struct RegistryClock: Sendable {
-    /// Milliseconds of a clock that never goes back.
+    /// Returns the monotonic time in milliseconds.
     package let monotonicMilliseconds: @Sendable () -> Int64
     /// Milliseconds since 1970-01-01 UTC.
     package let unixMilliseconds: @Sendable () -> Int64
@@ -30,7 +30,7 @@ package struct RegistryClock: Sendable {
         self.unixMilliseconds = unixMilliseconds
     }
 
-    /// Both clocks at once.
+    /// The current time on both clocks.
     package var now: Moment {
         guard let time = unixMicroseconds?() else {
             return Moment(monotonic: monotonicMilliseconds(), unix: unixMilliseconds())

@@ -1,12 +1,12 @@
-/// What the store holds and has done; one consistent reading for metrics and the status call.
+/// A consistent snapshot of the store's sizes and counters, for metrics and the status endpoint.
 package struct RegistryCounts: Hashable, Sendable {
     package var revision: Int64 = 0
     /// The greatest revision that can no longer be resumed from.
     package var compactedRevision: Int64 = 0
-    /// Tenants that have anything, each counted once.
+    /// The number of tenants that have any entries.
     package var namespaces = 0
     package var entries = 0
-    /// Entries that the HTTP dialects show.
+    /// The number of entries that the HTTP APIs list as instances.
     package var instances = 0
     /// Distinct service names, per namespace.
     package var services = 0
@@ -23,29 +23,29 @@ package struct RegistryCounts: Hashable, Sendable {
     package var feedBytes = 0
     package var waiters = 0
     package var observers = 0
-    /// Values that do not decode, at present.
+    /// The number of current values that cannot be decoded as services.
     package var skippedValues = 0
-    /// Processes whose operations the causal context remembers, and holes in them.
+    /// The number of origins in the causal context. `gaps` is their total number of gaps.
     package var origins = 0
     package var gaps = 0
-    // Since the start:
+    // Counters since startup:
     package var skippedValuesTotal = 0
     package var puts = 0
     package var deletes = 0
     package var renewals = 0
     package var expirations = 0
     package var refusals = 0
-    /// Operations of other nodes that were malformed or had no room.
+    /// Remote operations that were rejected as malformed or over a limit.
     package var remoteRefused = 0
-    /// Of those, what had no room: too many entries, bytes of entries or leases.
+    /// The subset of `remoteRefused` that exceeded the entry, memory or lease limit.
     package var remoteBeyondLimit = 0
-    /// Tombstones given up under the memory bound, before their time.
+    /// Tombstones evicted early because of the memory limit.
     package var tombstonesEvicted = 0
-    /// Tombstones dropped because of those per-namespace limits.
+    /// Tombstones evicted because of the per-namespace limits on deletes of unseen keys and of ranges.
     package var unseenTombstonesEvicted = 0
-    /// Changes given up under the feed's bounds.
+    /// Changes dropped from the change feed.
     package var feedEventsDropped = 0
-    /// What was done while others waited for the store.
+    /// The work done per hold of the store's lock.
     package var lockSteps = LockSteps()
 
     package init() {}

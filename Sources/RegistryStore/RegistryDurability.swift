@@ -1,32 +1,38 @@
-/// What keeps a registry over restarts, as far as doors have to do with it: they answer a write when it is kept.
+/// The persistence layer as the APIs see it. They respond to a write only once it is durable.
 package protocol RegistryDurability: Sendable {
-    /// Grows with every write that has to be kept: who sees the same number before and after a call wrote nothing.
+    /// A counter that increases with every write that must be persisted. If it is unchanged across a call, the call
+    /// wrote nothing.
     var position: Int { get }
 
-    /// Whether everything that was applied is kept. Who writes what is there already has to wait when it is not: what
-    /// is there may be a write that was refused because it could not be kept.
+    /// Whether every applied write is durable.
+    ///
+    /// If not, even a write that changes nothing must wait, because the existing value may come from an earlier write
+    /// that could not be persisted.
     var isSettled: Bool { get }
 
     /// Whether a write may be applied without `waitForRoom`.
     var hasRoom: Bool { get }
 
-    /// Waits until what waits to be kept is within its bound. Throws `unavailable` when nothing can be kept.
+    /// Waits until the backlog of unpersisted writes is within its limit. Throws `unavailable` if persistence is
+    /// failing.
     func waitForRoom() async throws(RegistryError)
 
-    /// Calls back once, from any thread, when everything that was applied before the call is kept; with `unavailable`
-    /// when it cannot be: it is in effect all the same. For who answers many writes: it takes no task.
+    /// Calls `done` once, from any thread, when all writes applied before this call are durable.
+    ///
+    /// Passes `unavailable` if they cannot be persisted; they remain in effect in memory. Unlike `settle`, this needs
+    /// no task, which suits callers that handle many writes.
     func whenSettled(_ done: @escaping @Sendable (RegistryError?) -> Void)
 
-    /// Keeps a door's note about a key, for which the registry has no place, in the place of the one before; nil
-    /// forgets it. What was noted before `whenSettled` is kept when that calls back.
+    /// Persists an API-specific note about a key that the registry has no field for, replacing any earlier note. Nil
+    /// deletes it. A note stored before a call to `whenSettled` is durable when that calls back.
     func keep(note: [UInt8]?, of key: [UInt8])
 
-    /// The notes that an earlier process has kept.
+    /// The notes that were persisted before the last restart.
     var keptNotes: [[UInt8]: [UInt8]] { get }
 }
 
 extension RegistryDurability {
-    /// Returns when everything that was applied before the call is kept. Throws `unavailable` when it cannot be.
+    /// Waits until all writes applied before this call are durable. Throws `unavailable` if they cannot be persisted.
     package func settle() async throws(RegistryError) {
         let error = await withCheckedContinuation { (continuation: CheckedContinuation<RegistryError?, Never>) in
             whenSettled { continuation.resume(returning: $0) }
@@ -38,20 +44,21 @@ extension RegistryDurability {
     package var keptNotes: [[UInt8]: [UInt8]] { [:] }
 }
 
-/// What became of something that may have written.
+/// The state of an operation that may have to wait for persistence.
 package enum KeptOutcome<Value: Sendable>: Sendable {
-    /// Done, and nothing of it has to be waited for.
+    /// The operation is complete and need not wait.
     case done(Value)
-    /// Done. To be told when all is settled.
+    /// The operation was applied. Respond only once it is durable.
     case written(Value)
-    /// There is no room for it yet.
+    /// The operation has not run yet because the persistence backlog is full.
     case waiting(@Sendable () -> Value)
 }
 
 extension RegistryDurability {
-    /// Runs something that may write, at once if there is room for it.
+    /// Runs an operation that may write, or defers it if the persistence backlog is full.
     ///
-    /// - Parameter isRefusal: whether a value says that nothing was to be written: such a one waits for nothing.
+    /// - Parameter isRefusal: Returns whether a result is a rejection. A rejection that wrote nothing does not wait for
+    ///   persistence.
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () -> Value, isRefusal: (Value) -> Bool
     ) -> KeptOutcome<Value> {
@@ -61,7 +68,7 @@ extension RegistryDurability {
         return isSettled || position == before && isRefusal(value) ? .done(value) : .written(value)
     }
 
-    /// The value of an outcome, when what was written is kept.
+    /// Returns the outcome's value once its writes are durable, first running the operation if it was deferred.
     package func value<Value: Sendable>(of outcome: KeptOutcome<Value>) async throws(RegistryError) -> Value {
         switch outcome {
         case .done(let value): return value

@@ -1,20 +1,21 @@
-/// Why the store refused. Each dialect maps it to its own words in one place.
+/// An error from the store. Each API maps it to its own error format in one place.
 package enum RegistryError: Error, Hashable, Sendable {
-    /// Nothing under this key, id or lease; a heartbeat must be answered with a clear "gone".
+    /// The key, instance ID or lease does not exist. A heartbeat response must make clear to the client that the
+    /// instance is gone.
     case notFound(key: [UInt8])
     case unknownLease(LeaseID)
     case leaseExists(LeaseID)
-    /// A precondition does not hold; `index` is the intent's place in the batch.
+    /// A precondition failed. `index` is the intent's position in the batch.
     case preconditionFailed(index: Int, precondition: Precondition, current: Entry?)
-    /// A limit would be passed: its name, the value, the bound.
+    /// A limit would be exceeded. Carries the limit's name, the offending value and the maximum.
     case limitExceeded(limit: String, value: Int, bound: Int)
-    /// A field of a registration is wrong: field, value (shortened), what was expected.
+    /// A field is invalid. Carries the field's name, its value (truncated) and what was expected.
     case invalid(field: String, value: String, expected: String)
-    /// A range at a revision that is not kept any more; the oldest that is.
+    /// The requested revision has been compacted. Carries the oldest available revision.
     case compacted(oldest: Int64)
     case futureRevision(current: Int64)
-    /// The external store that holds the truth cannot be written now, or did not say in time whether it did; when it
-    /// is worth another try.
+    /// The store cannot be written now, or an external store did not confirm the write in time. Carries a suggested
+    /// retry delay.
     case unavailable(reason: String, retryAfterSeconds: Int)
 
     package static func == (a: RegistryError, b: RegistryError) -> Bool {

@@ -1,34 +1,35 @@
-/// What doors write through: the registry itself, or the external store that it mirrors.
+/// The write interface that the APIs use: either the registry itself or the external store that it mirrors.
 package protocol RegistryWriter: Sendable {
-    /// Applies a batch of wishes, all or nothing. Returns when this node's registry shows it, or soon after.
+    /// Applies a batch of intents atomically. The changes are visible in this node's registry on return, or soon after.
     @discardableResult
     func apply(_ intents: [Intent]) async throws(RegistryError) -> Receipt
 
-    /// Heartbeat by the id of the HTTP dialects. Throws `notFound` when there is no such instance (any more).
+    /// Handles a heartbeat for an instance ID. Throws `notFound` if the instance does not exist.
     func renew(namespace: Namespace, id: String) async throws(RegistryError)
 
-    /// The same for those who may not wait: false when something has to be waited for, and nothing was done.
+    /// A non-blocking `renew`. Returns false and does nothing if it would have to wait.
     func renewAtOnce(namespace: Namespace, id: String) throws(RegistryError) -> Bool
 
-    /// False while the registry is the copy of a store that was not read yet: it says nothing then, and not that there
-    /// is nothing.
+    /// False while the registry mirrors a store that has not been read yet. An empty registry then means "unknown", not
+    /// "no entries".
     var hasContent: Bool { get }
 
-    /// Whether a batch with preconditions may write one registration only, and has to give its value.
+    /// Whether a batch with preconditions is restricted to writing a single registration with an explicit value.
     var takesSingleWrites: Bool { get }
 
-    /// Brings an instance into the registry that an external store has and this copy of it has not heard of yet.
+    /// Fetches an instance from the external store into the mirror, if the mirror has not received it yet.
     func seek(namespace: Namespace, id: String) async throws(RegistryError)
 
-    /// Makes a lease that may own many keys of the namespace's tenant. Nil lets the store choose an id. Throws
-    /// `leaseExists`.
+    /// Grants a lease that can be attached to many keys of the namespace's tenant. If `id` is nil, the store chooses
+    /// one. Throws `leaseExists`.
     func grantLease(id: LeaseID?, milliseconds: Int64, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo
 
-    /// Ends a lease and deletes its keys. Throws `unknownLease`, also for those of other tenants.
+    /// Revokes a lease and deletes its keys. Throws `unknownLease` if the lease does not exist or belongs to another
+    /// tenant.
     @discardableResult
     func revokeLease(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> Receipt
 
-    /// Restarts a lease. Throws `unknownLease`, also for those of other tenants.
+    /// Renews a lease. Throws `unknownLease` if the lease does not exist or belongs to another tenant.
     func keepAlive(_ id: LeaseID, in namespace: Namespace) async throws(RegistryError) -> LeaseInfo
 }
 

@@ -1,13 +1,13 @@
 import Glibc
 import Synchronization
 
-/// A mutex whose holder can let those go first who wait for it.
+/// A mutex whose holder can let waiting threads go first.
 ///
-/// The lock goes to a thread that sleeps for it. One that has only just asked is still awake, and can miss many short
-/// parts of long work whose thread gives the lock back and takes it again at once.
+/// The underlying lock is handed to sleeping waiters, but a thread that is still spinning can be starved by a long
+/// operation that repeatedly unlocks and immediately relocks.
 struct SharedStore<Value: ~Copyable>: ~Copyable {
     private let mutex: Mutex<Value>
-    /// Threads that have asked for the lock and do not have it.
+    /// The number of threads waiting for the lock.
     private let waiting = Atomic<Int>(0)
 
     init(_ value: consuming sending Value) { mutex = Mutex(value) }
@@ -22,15 +22,15 @@ struct SharedStore<Value: ~Copyable>: ~Copyable {
         }
     }
 
-    /// The same for those who may not wait: nil when somebody else has the lock.
+    /// A non-blocking `withLock`. Returns nil if the lock is held.
     borrowing func withLockIfFree<Result: ~Copyable, Failure: Error>(
         _ body: (inout sending Value) throws(Failure) -> sending Result
     ) throws(Failure) -> sending Result? {
         try mutex.withLockIfAvailable(body)
     }
 
-    /// Between the parts of long work: returns when nobody waits any more, or after 1 ms or so, since others may always
-    /// be waiting.
+    /// Call this between the chunks of a long operation. Returns when no thread is waiting, or after about 1 ms,
+    /// because there may always be waiters.
     borrowing func giveWay() {
         var pauses = 0
         while pauses < 20, waiting.load(ordering: .relaxed) > 0 {

@@ -1,14 +1,14 @@
-/// Notices that the process stood still: it was stopped, or the machine was suspended. Nobody could renew a lease
-/// meanwhile.
+/// Detects that the process was paused or the machine was suspended, during which no client could renew a lease.
 package struct StandstillWatch: Sendable {
     private let pauseMin: Int64
     private var last: Int64?
 
-    /// - Parameter pauseMin: milliseconds between two looks beyond which it is no mere delay.
+    /// - Parameter pauseMin: The time between two checks, in milliseconds, above which the gap counts as a pause.
     package init(pauseMin: Int64 = 1_000) { self.pauseMin = pauseMin }
 
-    /// The milliseconds since the last look if that was a standstill; nil when all is well. To be asked some times a
-    /// second by the registry's clock, before anything is ended by the same time.
+    /// Returns the milliseconds since the previous call if they amount to a pause, and otherwise nil.
+    ///
+    /// Call this several times a second with the registry's monotonic time, before expiring leases at that same time.
     package mutating func look(now: Int64) -> Int64? {
         defer { last = now }
         guard let last, now &- last > pauseMin else { return nil }

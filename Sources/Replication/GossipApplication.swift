@@ -1,23 +1,25 @@
 package import Memberlist
 
-/// What rides on the gossip: the application's part of packets, of push/pulls, and streams of its own type.
+/// The application on top of the gossip layer, like memberlist's delegate. It handles user messages, push/pull state
+/// and custom streams.
 ///
-/// All but `serve` is called on the node's event loop, between two steps of the core, and must not block.
+/// All methods except `serve` are called on the node's event loop, between steps of the core, and must not block.
 package protocol GossipApplication: Sendable {
-    /// A user message of another node: gossiped, sent to this node alone, or ridden along. Copies come as they come.
+    /// Handles a user message, whether broadcast, sent directly or piggybacked. Duplicates are not filtered.
     ///
-    /// - Returns: whether it is gossiped on. A node's own copies do not reach everybody in a cluster of more than four;
-    ///   what is new should go on, and nothing else, or it never ends.
+    /// - Returns: Whether to rebroadcast it. The sender alone does not reach every member of a cluster larger than
+    ///   four, so return true for new messages. Return false for known ones, or they circulate forever.
     func receive(_ message: [UInt8], from sender: GossipAddress) -> Bool
-    /// A peer's part of a push/pull.
+    /// Handles the application state from a peer's push/pull.
     func receive(state: [UInt8], isJoin: Bool)
-    /// Messages that ride on a packet that goes out anyway.
+    /// Returns messages to piggyback on an outgoing packet.
     ///
-    /// - Parameter room: octets; each message costs its own and three more. What does not fit is left out and counted.
+    /// - Parameter room: The bytes available. Each message needs three bytes of framing. Messages that do not fit are
+    ///   dropped and counted.
     func messages(for member: NodeName?, room: Int) -> [[UInt8]]
-    /// Another address claims this node's name; again whenever somebody says so.
+    /// Called every time another address claims this node's name.
     func nameIsClaimed(by address: GossipAddress)
-    /// Another node's stream of type 208, whose first message is `stream.first`. The stream is closed on return.
+    /// Serves an inbound stream of type 208, whose first message is `stream.first`. The stream is closed on return.
     func serve(_ stream: GossipStream) async throws
 }
 
@@ -29,7 +31,7 @@ extension GossipApplication {
     package func serve(_ stream: GossipStream) async throws {}
 }
 
-/// Membership alone.
+/// An application that does nothing, for nodes that only need membership.
 package struct NoApplication: GossipApplication {
     package init() {}
 }

@@ -4,15 +4,15 @@ package import NIOCore
 import NIOPosix
 import RegistryStore
 
-/// What a node takes from outside: time, randomness, a thread, and where to log.
+/// The injected dependencies of a gossip node: clocks, randomness, an event loop and a logger.
 package struct GossipEnvironment: Sendable {
-    /// Milliseconds that never go back.
+    /// A monotonic clock in milliseconds.
     package var clock: @Sendable () -> Milliseconds = {
         Milliseconds(NIODeadline.now().uptimeNanoseconds / 1_000_000)
     }
-    /// Milliseconds since 1970, asked for once.
+    /// Unix time in milliseconds. Read once at startup.
     package var unixClock: @Sendable () -> Milliseconds = { SystemTime.unixMilliseconds() }
-    /// For the protocol's choices. Nonces are always the system's.
+    /// The generator for protocol decisions. Nonces always come from the system generator.
     package var random: any RandomNumberGenerator & Sendable = SystemRandomNumberGenerator()
     package var eventLoop: any EventLoop = MultiThreadedEventLoopGroup.singleton.any()
     package var logger = Logger(label: "regdns.gossip")

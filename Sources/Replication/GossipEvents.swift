@@ -1,17 +1,17 @@
 package import Memberlist
 
-/// What happens to the membership: `joined`, `updated`, `left`, `failed`, `conflict` and the rest of the core's notices
-/// but for what the application gets (`GossipApplication`).
+/// A membership event, such as `joined`, `updated`, `left`, `failed` or `conflict`. Notifications that go to the
+/// `GossipApplication` are not included.
 package typealias GossipEvent = CoreNotice
 
-/// Those who listen to a node's events. Whoever is too slow loses the newest ones, and should look at `members`.
+/// The subscribers to a node's events. A slow subscriber loses the newest events and should read `members` to catch up.
 struct EventReaders {
     private var readers: [UInt64: AsyncStream<GossipEvent>.Continuation] = [:]
     private var last: UInt64 = 0
 
     var count: Int { readers.count }
 
-    /// - Returns: its number.
+    /// Adds a subscriber and returns its ID.
     mutating func add(_ reader: AsyncStream<GossipEvent>.Continuation) -> UInt64 {
         last += 1
         readers[last] = reader
@@ -20,7 +20,7 @@ struct EventReaders {
 
     mutating func remove(_ number: UInt64) { readers[number] = nil }
 
-    /// - Returns: how many readers lost it.
+    /// Delivers an event and returns the number of subscribers that dropped it.
     mutating func tell(_ event: GossipEvent) -> Int {
         var lost = 0
         for (number, reader) in readers {

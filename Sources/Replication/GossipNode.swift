@@ -2,21 +2,22 @@ import Logging
 package import Memberlist
 package import NIOCore
 
-/// A node of the gossip on real sockets: packets and streams on one port, one event loop, one timer for the core.
+/// A gossip node on real sockets: UDP and TCP on one port, with one event loop and one timer that drive the
+/// `MembershipCore`.
 package final class GossipNode: Sendable {
-    /// The first octet of the application's streams.
+    /// The type byte of application streams.
     package static let streamType: UInt8 = 208
 
     package let name: NodeName
-    /// What others are told.
+    /// The advertised address.
     package let address: GossipAddress
-    /// What is really bound.
+    /// The address that the sockets are bound to.
     package let bound: GossipAddress
-    /// Empty: none.
+    /// The gossip label, or empty for none.
     package let label: [UInt8]
-    /// Whether plain input is refused once there are keys.
+    /// Whether plaintext input is rejected once there are keys.
     package let verifiesIncoming: Bool
-    /// Listens for streams.
+    /// The TCP listener.
     package let listener: any Channel
     private let eventLoop: any EventLoop
     private let loop: NIOLoopBound<GossipLoop>
@@ -24,9 +25,9 @@ package final class GossipNode: Sendable {
     private let leaveTimeout: Milliseconds
     private let clock: @Sendable () -> Milliseconds
 
-    // MARK: Life
+    // MARK: Lifecycle
 
-    /// Binds the sockets and starts. Nobody is called before `join`.
+    /// Binds the sockets and starts the node. It dials no peer until `join`.
     package static func start(
         _ settings: GossipSettings, application: any GossipApplication = NoApplication(),
         environment: GossipEnvironment = GossipEnvironment()
@@ -88,8 +89,8 @@ package final class GossipNode: Sendable {
         leaveTimeout = settings.core(at: address, overhead: 0).leaveTimeout
     }
 
-    /// Tells everybody, and returns when that was gossiped, or after some seconds. The sockets stay open until
-    /// `shutdown`, so that whoever asks once more is answered.
+    /// Leaves the cluster gracefully. Returns when the leave has been gossiped, or after a few seconds. The sockets
+    /// stay open until `shutdown`, so late probes still get a response.
     package func leave() async {
         let patience = leaveTimeout + 3_000
         let done = try? await on { loop in
@@ -105,27 +106,27 @@ package final class GossipNode: Sendable {
         try? await done?.get()
     }
 
-    /// Is a member no more, and tells nobody: another node has this one's name.
+    /// Stops being a member without sending a leave message, because another node has the same name.
     package func withdraw() async { try? await on { $0.give(.withdraw) } }
 
-    /// After a `leave` that is done, or a `withdraw`: makes this node a member again, of nobody's cluster before the
-    /// next `join`. A node that has not left stays as it is.
+    /// Makes this node a member again after a completed `leave` or a `withdraw`. It is alone until the next `join`.
+    /// Does nothing if the node has not left.
     package func comeBack(meta: [UInt8]) async throws(GossipNodeError) {
         guard meta.count <= CoreSettings.maxMetaOctets else { throw .metaTooLong(meta.count) }
         try await on { $0.give(.comeBack(meta: meta)) }
     }
 
-    /// Closes all sockets at once. Nobody is told: without `leave` the others take this node for dead.
+    /// Closes all sockets immediately. Without a prior `leave`, peers declare this node dead.
     package func shutdown() async {
         try? await on { $0.stop() }
     }
 
-    // MARK: The cluster
+    // MARK: Membership
 
-    /// All known nodes, this one included, by name.
+    /// Returns all known members, including this node, sorted by name.
     package func members() async throws(GossipNodeError) -> [Member] { try await on { $0.core.members } }
 
-    /// From now on. Ends at `shutdown`.
+    /// Subscribes to future membership events. The stream finishes at `shutdown`.
     package func events() async throws(GossipNodeError) -> AsyncStream<GossipEvent> {
         try await on { loop throws(GossipNodeError) in
             guard loop.events.count < loop.settings.limits.readers else {
@@ -141,17 +142,17 @@ package final class GossipNode: Sendable {
         }
     }
 
-    /// Dials all of them, and returns when each has answered or its time is over. They stay candidates, which are
-    /// called again while they are missing.
+    /// Dials all addresses and returns when each has responded or timed out. They are remembered as seeds and redialled
+    /// while they are missing.
     ///
-    /// - Returns: the addresses whose view was merged.
+    /// - Returns: The addresses whose state was merged.
     @discardableResult
     package func join(_ addresses: [GossipAddress]) async throws(GossipNodeError) -> Set<GossipAddress> {
         try await join(addresses, by: .join(addresses))
     }
 
-    /// As `join`, but these addresses do not become candidates. On return each that answered knows this node as it was
-    /// when that was asked for, and this node knows what it knew.
+    /// Like `join`, but does not remember the addresses. On return, every peer that responded has this node's state as
+    /// of the call, and this node has the peer's.
     @discardableResult
     package func exchange(with addresses: [GossipAddress]) async throws(GossipNodeError) -> Set<GossipAddress> {
         try await join(addresses, by: .exchange(addresses))
@@ -177,8 +178,8 @@ package final class GossipNode: Sendable {
         try await on { $0.give(.updateMeta(meta)) }
     }
 
-    /// Gives up a dead member: it counts as left, and is not called any more. In serf's dialect everybody hears of it,
-    /// and again when it is repeated; in the plain one only this node does so.
+    /// Marks a dead member as left, so that it is no longer dialled. In the serf dialect every call is gossiped to all
+    /// members. In the plain dialect it affects only this node.
     package func forceLeave(_ name: NodeName) async throws(GossipNodeError) {
         try await on { loop throws(GossipNodeError) in
             guard loop.core.member(name) != nil else { throw .unknownMember(name) }
@@ -186,20 +187,20 @@ package final class GossipNode: Sendable {
         }
     }
 
-    /// Peers known last, for the next start.
+    /// Returns the most recently known peers, to persist for the next start.
     package func candidates() async throws(GossipNodeError) -> [GossipAddress] {
         try await on { $0.core.candidateAddresses }
     }
 
     // MARK: Messages
 
-    /// Gossips the application's bytes; they must fit a packet. Everybody gets them if the receivers gossip them on
-    /// (`GossipApplication.receive`), and some get them more than once.
+    /// Gossips an application message, which must fit in one packet. It reaches all members if receivers rebroadcast it
+    /// (`GossipApplication.receive`), and may arrive more than once.
     package func broadcast(_ message: [UInt8]) async throws(GossipNodeError) {
         try await on { $0.give(.broadcast(message)) }
     }
 
-    /// Sends the application's bytes to one member, once, without acknowledgement.
+    /// Sends an application message to one member, without acknowledgement or retries.
     package func send(_ message: [UInt8], to name: NodeName) async throws(GossipNodeError) {
         try await on { loop throws(GossipNodeError) in
             guard loop.core.member(name) != nil else { throw .unknownMember(name) }
@@ -207,8 +208,8 @@ package final class GossipNode: Sendable {
         }
     }
 
-    /// Sends the application's bytes to members, each once, without waiting and without acknowledgement. What nobody of
-    /// that name is there for is dropped.
+    /// Sends application messages without waiting, acknowledgement or retries. Messages for unknown members are
+    /// dropped.
     package func post(_ messages: [(bytes: [UInt8], name: NodeName)]) {
         eventLoop.execute { [loop] in
             for message in messages where !loop.value.isStopped {
@@ -217,17 +218,17 @@ package final class GossipNode: Sendable {
         }
     }
 
-    /// What push/pulls carry for the application.
+    /// Sets the application state that push/pulls carry.
     package func setState(_ state: [UInt8]) async throws(GossipNodeError) {
         try await on { $0.give(.setUserState(state)) }
     }
 
     // MARK: Streams
 
-    /// Opens a stream of the application's: sends `first`, and runs `body` with the peer's answer to it. The stream is
-    /// closed when `body` returns.
+    /// Opens an application stream, sends `first` and runs `body` once the peer has responded. The stream is closed
+    /// when `body` returns.
     ///
-    /// - Throws: `GossipNodeError` before `body` runs, and what `body` throws.
+    /// - Throws: `GossipNodeError` if the stream cannot be opened, or any error from `body`.
     package func withStream<Value: Sendable>(
         to peer: GossipAddress, first: [UInt8], timeout: Milliseconds? = nil,
         _ body: @Sendable (GossipStream) async throws -> Value
@@ -244,14 +245,14 @@ package final class GossipNode: Sendable {
         }
     }
 
-    /// One question, one answer.
+    /// Sends one request on a new stream and returns the response.
     package func request(
         _ question: [UInt8], to peer: GossipAddress, timeout: Milliseconds? = nil
     ) async throws -> [UInt8] {
         try await withStream(to: peer, first: question, timeout: timeout) { $0.first }
     }
 
-    /// Whether somebody answers a ping by this name, over a stream.
+    /// Returns whether a node with this name acks a ping over a stream to `address`.
     package func answers(to name: NodeName, at address: GossipAddress, timeout: Milliseconds) async -> Bool {
         let deadline = clock() + timeout
         let answer = try? await on { loop in
@@ -268,8 +269,8 @@ package final class GossipNode: Sendable {
 
     // MARK: Keys
 
-    /// Changes the keys. A new one is installed, then used, then the old one removed, each on all nodes before the
-    /// next.
+    /// Changes the keys. To rotate, install the new key, make it primary and remove the old one, finishing each step on
+    /// all nodes before the next.
     package func change(_ change: KeyChain.Change) async throws(GossipNodeError) {
         try await on { loop throws(GossipNodeError) in
             do throws(KeyRingError) {
@@ -282,7 +283,7 @@ package final class GossipNode: Sendable {
 
     package func keys() async throws(GossipNodeError) -> KeyChain { try await on { $0.keys } }
 
-    // MARK: Figures
+    // MARK: Metrics
 
     package func counters() async throws(GossipNodeError) -> (core: CoreCounters, transport: TransportCounters) {
         try await on { ($0.core.counters, $0.counters) }

@@ -1,32 +1,34 @@
 package import Memberlist
 
-/// What a node of the gossip is told once.
+/// The configuration of a `GossipNode`.
 package struct GossipSettings: Sendable {
     package var name: NodeName
-    /// Where packets and streams are taken. Port 0: any that is free for both; `0.0.0.0` or `::`: every interface.
+    /// The address to listen on. Port 0 picks a port that is free for both UDP and TCP. `0.0.0.0` or `::` binds all
+    /// interfaces.
     package var bind: GossipAddress
-    /// Descriptors of sockets there that somebody else has opened, for packets and for streams; nil: the node opens its
-    /// own.
+    /// The descriptors of already open UDP and TCP sockets for that address. If nil, the node opens its own.
     package var openDatagrams: Int32?
     package var openStreams: Int32?
-    /// What others are told; nil: the bound address, or one of the interfaces' when all of them are bound.
+    /// The address to advertise. If nil, the bound address is used, or an interface address when bound to all
+    /// interfaces.
     package var advertise: GossipAddress?
     package var meta: [UInt8] = []
     package var dialect = Dialect.plain
     package var timing = GossipTiming.lan
     package var keys = KeyChain()
-    /// At most 255 octets; empty: none.
+    /// The gossip label of at most 255 bytes, or empty for none.
     package var label: [UInt8] = []
-    /// Off while encryption is being turned on: plain input is taken although there are keys.
+    /// If false, plaintext input is accepted even with keys. Used while rolling out encryption.
     package var verifiesIncoming = true
-    /// Off while encryption is being turned on: plain output is sent although there are keys.
+    /// If false, output is sent in plaintext even with keys. Used while rolling out encryption.
     package var sealsOutgoing = true
     package var compresses = true
-    /// Without keys: whether public addresses are served all the same.
+    /// Whether to allow unencrypted gossip on public addresses.
     package var isInsecure = false
-    /// Networks that members and senders may be in; empty: all, but without keys private ones (`Exposure`).
+    /// The networks that members and senders must belong to. An empty list allows all, or only private networks if
+    /// there are no keys (`Exposure`).
     package var admitted: [AddressBlock] = []
-    /// Greater than every incarnation that the name had before, if that is known.
+    /// The initial incarnation. It should exceed any that this name has used before.
     package var incarnation: UInt32 = 1
     package var coreLimits = CoreLimits()
     package var limits = TransportLimits()
@@ -36,7 +38,7 @@ package struct GossipSettings: Sendable {
         self.bind = bind
     }
 
-    /// Networks whose packets and streams are taken.
+    /// The effective list of allowed networks.
     var networks: [AddressBlock] {
         guard admitted.isEmpty, keys.isEmpty, !isInsecure else { return admitted }
         return Exposure.privateNetworks
@@ -60,44 +62,44 @@ package struct GossipSettings: Sendable {
     }
 }
 
-/// How much the sockets take. At each bound the new thing is dropped and counted, unless said otherwise.
+/// Limits of the gossip transport. At a limit, the new item is dropped and counted unless noted otherwise.
 package struct TransportLimits: Hashable, Sendable {
-    /// Streams of others at a time. At the bound the one that has been silent longest makes room, if that was longer
+    /// Concurrent inbound streams. At the limit, the stream idle for longest is closed if it has been idle for more
     /// than `silenceMilliseconds`.
     package var streams = 128
     package var silenceMilliseconds: Milliseconds = 1_000
-    /// Octets that all unfinished streams of others hold together, and as many those that this node dialled.
+    /// Total bytes buffered by incomplete streams, limited separately for inbound and outbound streams.
     package var streamBytes = 67_108_864
-    /// Streams of the application's, both ways, after their first message.
+    /// Established application streams, inbound and outbound together.
     package var ownStreams = 32
-    /// Octets that wait for the packet socket.
+    /// Bytes queued on the UDP socket.
     package var unsentPacketBytes = 1_048_576
-    /// One frame of a stream of the application's.
+    /// The size of one frame on an application stream.
     package var frameBytes = 1_048_576
-    /// Events that wait for one reader.
+    /// Events buffered per subscriber.
     package var events = 1_024
-    /// Readers of events.
+    /// Event subscribers.
     package var readers = 64
 
     package init() {}
 }
 
-/// Why a node does not start, or does not do what it was asked.
+/// An error in starting or using a `GossipNode`.
 package enum GossipNodeError: Error, Hashable, Sendable {
     case cannotBind(GossipAddress, reason: String)
-    /// A public address without a key: everybody who reaches it could join.
+    /// The address is public and there is no key, so anyone who can reach it could join.
     case publicWithoutKey(GossipAddress)
-    /// More than 255 octets.
+    /// The label is longer than 255 bytes.
     case labelTooLong(Int)
     case metaTooLong(Int)
     /// The node has been shut down.
     case stopped
     case timedOut
     case unreachable(GossipAddress, reason: String)
-    /// The peer answered something else, or closed.
+    /// The peer sent an unexpected response or closed the stream.
     case badAnswer
     case unknownMember(NodeName)
-    /// A bound of `TransportLimits` is reached.
+    /// One of the `TransportLimits` is reached.
     case busy
     case message(GossipWireError)
     case keys(KeyRingError)

@@ -1,22 +1,22 @@
 package import Memberlist
 package import NIOCore
 
-/// A stream of the application's own type between two nodes: each side's first message as gossip streams have them
-/// (labelled, sealed), then frames both ways, which the application protects itself.
+/// An application stream between two nodes. Each side's first message is labelled and encrypted like any gossip stream
+/// message. Frames follow in both directions, and the application must protect them itself.
 ///
-/// It is usable as long as the function runs that got it, and closed afterwards.
+/// The stream is closed when the function that received it returns.
 package struct GossipStream: Sendable {
     package let peer: GossipAddress
-    /// The other side's first message: the request, or the answer to ours.
+    /// The peer's first message: its request, or its response to ours.
     package let first: [UInt8]
-    /// Ends when the peer closes. Reading slowly slows the peer down.
+    /// The inbound frames, with backpressure. The sequence ends when the peer closes.
     package let frames: NIOAsyncChannelInboundStream<ByteBuffer>
-    /// Each write is a frame of at most `TransportLimits.frameBytes`; it waits for a slow peer.
+    /// Writes frames of at most `TransportLimits.frameBytes`, with backpressure.
     package let writer: NIOAsyncChannelOutboundWriter<ByteBuffer>
     let message: NIOLoopBound<MessageStream>
     let eventLoop: any EventLoop
 
-    /// The side that was dialled answers the first message, before any frame of its own.
+    /// Responds to the first message. The accepting side must call this before it writes a frame.
     package func answer(_ body: [UInt8]) async throws(GossipNodeError) {
         let message = message
         do {

@@ -1,25 +1,25 @@
 package import Memberlist
 import NIOCore
 
-/// A node's view of its cluster at one moment.
+/// A snapshot of a node's membership state and statistics.
 package struct GossipView: Sendable {
-    /// All known nodes, the own one included, by name.
+    /// All known members, including this node, sorted by name.
     package let members: [Member]
-    /// Microseconds that the last ping by packet took, of members that answered one.
+    /// The latest UDP ping round-trip time in microseconds, for members that have acked one.
     package let roundTrips: [NodeName: Int64]
-    /// On the clock that `Member.since` is of.
+    /// The current time on the clock that `Member.since` uses.
     package let now: Milliseconds
-    /// The own node's: 0 is well, 7 is worst (Lifeguard).
+    /// This node's Lifeguard health score, from 0 (healthy) to 7.
     package let health: Int
     package let core: CoreCounters
     package let transport: TransportCounters
-    /// What waits to be gossiped: memberlist's own messages, and the application's.
+    /// The sizes of the broadcast queues for memberlist and application messages.
     package let queue: (messages: Int, bytes: Int)
     package let userQueue: (messages: Int, bytes: Int)
-    /// Messages that the queues' bounds cost.
+    /// The number of messages dropped because a queue was full.
     package let queueDropped: Int
     package let keys: KeyChain
-    /// The node has said that it leaves.
+    /// Whether this node has announced its leave.
     package let hasLeft: Bool
 }
 

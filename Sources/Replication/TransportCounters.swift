@@ -1,4 +1,4 @@
-/// What the sockets counted, from the start on.
+/// Counters of the gossip transport since the start.
 package struct TransportCounters: Hashable, Sendable {
     package var packetsIn = 0
     package var packetBytesIn = 0
@@ -9,34 +9,34 @@ package struct TransportCounters: Hashable, Sendable {
     package var streamBytesIn = 0
     package var streamBytesOut = 0
 
-    // Packets that were dropped, and why.
-    /// No key opens it: a stranger, or somebody with another key.
+    // Dropped packets, by reason.
+    /// Packets that no key decrypts, from an outsider or a node with a different key.
     package var undecryptable = 0
     package var wrongLabel = 0
     package var malformedPackets = 0
-    /// Broken parts of packets whose other parts were taken.
+    /// Invalid parts of otherwise valid packets.
     package var malformedParts = 0
     package var strangersPackets = 0
-    /// The socket could not take more.
+    /// Packets dropped because the socket's send queue was full.
     package var unsentPackets = 0
-    /// What could not be encoded, or had an address of a family that the socket does not speak.
+    /// Packets or messages that could not be encoded, or whose address family the socket does not support.
     package var unsendablePackets = 0
     package var socketErrors = 0
 
-    // Streams that were given up, and why.
+    // Failed streams, by reason.
     package var strangersStreams = 0
     package var streamsBeyondLimit = 0
     package var silentStreamsEvicted = 0
     package var streamBytesBeyondLimit = 0
     package var streamsTimedOut = 0
     package var malformedStreams = 0
-    /// Of both sides: those of others, and answers to this node's.
+    /// Inbound streams and responses to outbound ones that no key decrypts.
     package var undecryptableStreams = 0
     package var unknownStreams = 0
     package var ownStreamsBeyondLimit = 0
     package var failedDials = 0
 
-    /// Events that a reader was too slow for.
+    /// Events dropped because a subscriber was too slow.
     package var eventsDropped = 0
     package var readersBeyondLimit = 0
 

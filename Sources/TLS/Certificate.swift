@@ -1,22 +1,22 @@
 import COpenSSL
 import NIOCore
 
-// SAFETY, for all of this file:
-// - `Certificate` is `@unchecked Sendable`: nothing changes an X509 after it was parsed, and OpenSSL lets any thread
-//   read one. It owns one reference, and gives it back once.
-// - Names and strings got from a certificate belong to it and are copied at once; what OpenSSL hands over (`d2i`,
-//   `to_UTF8`) is freed in the function that asked for it.
+// SAFETY, for this whole file:
+// - `Certificate` is `@unchecked Sendable` because an X509 is never modified after parsing, and OpenSSL allows reads
+//   from any thread. It owns one reference and releases it once.
+// - Names and strings borrowed from a certificate are copied immediately. Memory that OpenSSL allocates for the caller
+//   (`d2i`, `to_UTF8`) is freed in the same function.
 
-/// A certificate as the library holds it.
+/// An owned OpenSSL X509 certificate.
 @safe final class Certificate: @unchecked Sendable {
     let pointer: OpaquePointer
 
-    /// Takes over one reference.
+    /// Takes ownership of one reference.
     @unsafe init(owning pointer: OpaquePointer) { unsafe self.pointer = pointer }
 
     deinit { unsafe X509_free(pointer) }
 
-    /// All certificates of a PEM text; nil when there is none, or a broken one.
+    /// Parses all certificates in a PEM text. Returns nil if there are none or one is malformed.
     static func all(in text: [UInt8]) -> [Certificate]? {
         ERR_clear_error()
         return unsafe text.withUnsafeBytes { text in
@@ -33,11 +33,11 @@ import NIOCore
         }
     }
 
-    /// Whether its time is over, and when that was; the same of its beginning.
+    /// The end of the validity period as text, and whether it has passed. `notBefore` is the same for the start.
     var notAfter: (isPast: Bool, text: String) { unsafe Self.read(X509_get0_notAfter(pointer)) }
     var notBefore: (isPast: Bool, text: String) { unsafe Self.read(X509_get0_notBefore(pointer)) }
 
-    /// When it ends, in seconds since 1970.
+    /// The expiry time, in Unix seconds.
     var end: Int64 {
         let start = unsafe ASN1_TIME_set(nil, 0)
         defer { unsafe ASN1_STRING_free(start) }
@@ -93,18 +93,18 @@ import NIOCore
     }
 }
 
-/// Whom a certificate is for.
+/// The names that a certificate is issued for.
 package struct CertificateNames: Sendable, Hashable {
     /// The subject's common name.
     package var commonName: String?
-    /// The subject's alternative names (RFC 5280 §4.2.1.6), as far as they are of the DNS.
+    /// The DNS names among the subject alternative names (RFC 5280 §4.2.1.6).
     package var dnsNames: [String] = []
-    /// And IP addresses.
+    /// The IP addresses among the subject alternative names.
     package var addresses: [String] = []
 }
 
 extension CertificateNames: CustomStringConvertible {
-    /// `common_name=…, alternative_names=…,…` in one line: a stranger may have put anything into the names.
+    /// `common_name=…, alternative_names=…,…`. Control characters are replaced, because the names are untrusted.
     package var description: String {
         let others = dnsNames + addresses
         let text = [

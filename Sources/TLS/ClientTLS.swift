@@ -1,33 +1,33 @@
 package import NIOCore
 import Synchronization
 
-/// The client's side of TLS connections: who is trusted, and who we are. TLS 1.2 or newer; the server's certificate
-/// must be for the host that was asked for.
+/// The client-side TLS configuration: trusted CAs and an optional client certificate. It requires TLS 1.2 or newer and
+/// verifies the server's host name.
 package final class ClientTLS: Sendable {
     private let protocols: [String]
     private let context: Mutex<TLSContext>
 
-    /// - Parameter protocols: what the server is offered to be spoken over TLS, by ALPN (RFC 7301).
+    /// - Parameter protocols: The application protocols to offer through ALPN (RFC 7301).
     package init(_ parts: TLSParts, protocols: [String]) throws(TLSPartError) {
         self.protocols = protocols
         context = Mutex(try TLSContext(.client, parts, protocols: protocols))
     }
 
-    /// Whether servers that ask for a certificate get to see one.
+    /// Whether a client certificate is configured.
     package var showsCertificate: Bool { context.withLock { $0.hasCertificate } }
 
-    /// Takes other certificates for connections that come; those that are stay as they were. When it throws, nothing
-    /// has changed.
+    /// Replaces the certificates for new connections. Existing connections are unaffected. If this throws, nothing
+    /// changes.
     package func renew(_ parts: TLSParts) throws(TLSPartError) {
         let new = try TLSContext(.client, parts, protocols: protocols)
         context.withLock { $0 = new }
     }
 
-    /// Puts TLS at the end of a new connection's pipeline; call on its event loop. `TLSAgreement` comes as an event
-    /// when the handshake is over. What fails is told by `errorCaught`, with a description for operators.
+    /// Appends TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSAgreement` event
+    /// signals the completed handshake, and failures arrive through `errorCaught` with a readable description.
     ///
-    /// - Parameter host: a name, or an IP address, which is no name for SNI (RFC 6066 §3) and is compared with the
-    ///   certificate's addresses.
+    /// - Parameter host: The host name or IP address to verify the certificate against. IP addresses are not sent as
+    ///   SNI (RFC 6066 §3).
     package func secure(_ channel: any Channel, host: String) throws {
         try TLSHandler.secure(channel, context.withLock { $0 }, host: host, handshakeLimit: nil)
     }

@@ -1,9 +1,9 @@
 package import NIOCore
 import Synchronization
 
-/// The server's side of TLS connections: its certificate, and what it asks of clients. TLS 1.2 or newer.
+/// The server-side TLS configuration: its certificate and its client certificate policy. It requires TLS 1.2 or newer.
 package final class ServerTLS: Sendable {
-    /// Whether clients show who they are. Whoever shows a certificate that is not good is refused.
+    /// Whether to request a client certificate. An invalid certificate is rejected even if it is optional.
     package enum ClientCertificates: Sendable, Hashable {
         case none, optional, required
     }
@@ -14,10 +14,10 @@ package final class ServerTLS: Sendable {
     private let context: Mutex<TLSContext>
 
     /// - Parameters:
-    ///   - parts: a certificate with its key, and, when clients show certificates, the authorities that issue them.
-    ///   - protocols: what is spoken over TLS, the dearest first. A client that offers others only (by ALPN, RFC 7301)
-    ///     is refused; one that offers none is not.
-    ///   - handshakeLimit: how long a client has for its handshake; nil: others see to that.
+    ///   - parts: The certificate and key, and the CA bundle if client certificates are requested.
+    ///   - protocols: The ALPN protocols (RFC 7301) in order of preference. A client that offers only other protocols
+    ///     is rejected; one that offers none is accepted.
+    ///   - handshakeLimit: The handshake timeout, or nil if the caller enforces its own.
     package init(
         _ parts: TLSParts, protocols: [String], clients: ClientCertificates = .none,
         handshakeLimit: TimeAmount? = .seconds(10)
@@ -28,17 +28,17 @@ package final class ServerTLS: Sendable {
         context = Mutex(try Self.context(parts, clients, protocols))
     }
 
-    /// Takes other certificates for connections that come; those that are stay as they were. When it throws, nothing
-    /// has changed. Clients cannot resume earlier sessions then.
+    /// Replaces the certificates for new connections, which can no longer resume earlier sessions. Existing connections
+    /// are unaffected. If this throws, nothing changes.
     package func renew(_ parts: TLSParts) throws(TLSPartError) {
         let new = try Self.context(parts, clients, protocols)
         context.withLock { $0 = new }
     }
 
-    /// Puts TLS into a new connection's pipeline; call on its event loop. `TLSAgreement` comes as an event when the
-    /// handshake is over. What fails is told by `errorCaught`, with a description for operators.
+    /// Adds TLS to a new channel's pipeline. Must be called on the channel's event loop. A `TLSAgreement` event signals
+    /// the completed handshake, and failures arrive through `errorCaught` with a readable description.
     ///
-    /// - Parameter position: handlers behind it see text, those before it octets of TLS.
+    /// - Parameter position: Where to add the handler. Handlers after it see plaintext.
     package func secure(
         _ channel: any Channel, position: ChannelPipeline.SynchronousOperations.Position = .last
     ) throws {
@@ -53,7 +53,7 @@ package final class ServerTLS: Sendable {
             throw TLSPartError(part: .certificate, why: "is not set", expected: "the server's certificate (PEM)")
         }
         guard clients == .none || parts.authorities != nil else {
-            // The system's issue certificates to everybody.
+            // Never fall back to the system CAs, which issue certificates to anyone.
             throw TLSPartError(
                 part: .authorities, why: "is not set", expected: "the CA bundle for client certificates")
         }

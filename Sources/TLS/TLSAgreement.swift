@@ -1,34 +1,34 @@
 package import NIOCore
 
-/// What the two sides of a connection have agreed on. A connection's pipeline gets it as an event when the handshake is
-/// over, before the first octets.
+/// The negotiated parameters of a TLS connection. Fired as a user inbound event after the handshake, before any data.
 package struct TLSAgreement: Sendable, Hashable {
     /// `TLSv1.2` or `TLSv1.3`.
     package let version: String
-    /// What is spoken over TLS, by ALPN (RFC 7301); nil when a side has not said.
+    /// The protocol negotiated through ALPN (RFC 7301), if any.
     package let applicationProtocol: String?
-    /// The name that the client has asked for, by SNI (RFC 6066 §3).
+    /// The host name that the client sent as SNI (RFC 6066 §3).
     package let serverName: String?
-    /// Whom the other side's certificate is for; nil when it has shown none. It was checked.
+    /// The names in the peer's verified certificate, or nil if it presented none.
     package let peer: CertificateNames?
-    /// Whether it goes on with the keys of an earlier connection (RFC 8446 §2.2).
+    /// Whether an earlier session was resumed (RFC 8446 §2.2).
     package let isResumed: Bool
 }
 
 extension TLSAgreement {
-    /// Of a connection whose handshake is over; nil before, and without TLS. Call on its event loop.
+    /// Returns a channel's handshake result, or nil before the handshake or without TLS. Must be called on the
+    /// channel's event loop.
     package static func of(_ channel: any Channel) -> TLSAgreement? {
         (try? channel.pipeline.syncOperations.handler(type: TLSHandler.self))?.agreement
     }
 }
 
-/// Whom a server's certificate must be for.
+/// The host name or IP address that a server's certificate must match.
 enum TLSHost: Hashable {
     case name(String)
     case address(String)
 
     init(_ text: String) {
-        // A zone belongs to this machine (RFC 4007 §11), a final dot to the DNS.
+        // Strip an IPv6 zone (RFC 4007 §11) and a trailing dot, which never appear in certificates.
         let address = text.split(separator: "%", omittingEmptySubsequences: false).first.map(String.init) ?? text
         if (try? SocketAddress(ipAddress: address, port: 0)) != nil {
             self = .address(address)

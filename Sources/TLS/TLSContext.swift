@@ -1,31 +1,31 @@
 import COpenSSL
 import NIOCore
 
-// SAFETY, for all of this file:
-// - `TLSContext` is `@unchecked Sendable`: nothing changes the SSL_CTX after `init`, and OpenSSL lets any thread make
-//   connections of one. It owns one reference, and every connection another.
-// - `protocols` is read by a callback of the SSL_CTX; a `TLSSession` holds its `TLSContext`, so that the octets outlive
-//   every call.
-// - The callbacks hold no Swift object. What the one for certificates keeps belongs to the connection's `TLSSession`,
-//   which frees it.
+// SAFETY, for this whole file:
+// - `TLSContext` is `@unchecked Sendable` because the SSL_CTX is never modified after `init`, and OpenSSL allows any
+//   thread to create connections from it. It owns one reference, and each connection owns another.
+// - An SSL_CTX callback reads `protocols`. Each `TLSSession` retains its `TLSContext`, so the buffer outlives every
+//   call.
+// - The callbacks capture no Swift objects. The certificate that the verify callback saves is owned and freed by the
+//   connection's `TLSSession`.
 
-/// What all connections with the same certificates have in common.
+/// An OpenSSL SSL_CTX, shared by all connections with the same certificates.
 @safe final class TLSContext: @unchecked Sendable {
     enum Side: Sendable {
         case client
         case server(ServerTLS.ClientCertificates)
 
         var isClient: Bool { if case .client = self { true } else { false } }
-        /// What the other side is called.
+        /// The peer's role, for error messages.
         var other: String { isClient ? "server" : "client" }
     }
 
     let side: Side
-    /// What was given, for the description of failures.
+    /// Whether a CA bundle and a certificate were configured, for error messages.
     let hasAuthorities: Bool
     let hasCertificate: Bool
     let pointer: OpaquePointer
-    /// Each with its length before it (RFC 7301 §3.1), and a zero at the end.
+    /// The ALPN list: length-prefixed names (RFC 7301 §3.1) with a terminating zero.
     private let protocols: UnsafeMutableBufferPointer<CChar>
 
     init(_ side: Side, _ parts: TLSParts, protocols names: [String]) throws(TLSPartError) {
@@ -44,7 +44,7 @@ import NIOCore
         _ = unsafe protocols.initialize(from: list.map { CChar(bitPattern: $0) })
         guard unsafe copenssl_demand_version(context, TLS1_2_VERSION) == 1 else { throw Self.error(.certificate) }
         unsafe copenssl_refuse_renegotiation(context)
-        // Connections that wait give their buffers back. Clients keep the sessions that are resumed, in tickets.
+        // Idle connections release their buffers. Sessions are resumed from tickets, so no cache is needed.
         unsafe copenssl_set_mode(context, Int(SSL_MODE_RELEASE_BUFFERS))
         unsafe copenssl_set_session_cache(context, Int(SSL_SESS_CACHE_OFF))
         if !side.isClient { unsafe copenssl_take_names(context) }
@@ -66,10 +66,10 @@ import NIOCore
             case .optional: break
             case .required: mode |= SSL_VERIFY_FAIL_IF_NO_PEER_CERT
             }
-            // A name that OpenSSL demands of servers that ask for certificates and resume sessions.
+            // OpenSSL requires a session ID context on servers that request client certificates and resume sessions.
             unsafe SSL_CTX_set_session_id_context(pointer, Array("regdns".utf8), 6)
         }
-        // OpenSSL forgets a certificate that it refuses; the operator wants to read whose it was.
+        // OpenSSL discards a rejected certificate, so save it for the error message.
         unsafe SSL_CTX_set_verify(pointer, mode) { isGood, check in
             guard isGood == 0, let certificate = unsafe X509_STORE_CTX_get0_cert(check),
                 let ssl = unsafe OpaquePointer(
@@ -113,7 +113,7 @@ import NIOCore
         guard unsafe SSL_CTX_use_PrivateKey(pointer, key) == 1 else { throw Self.error(.key) }
     }
 
-    /// - Parameter count: the octets of the list without its end.
+    /// - Parameter count: The length of the list in bytes, without the terminator.
     @unsafe private func setProtocols(count: Int) {
         let start = unsafe protocols.baseAddress
         guard !side.isClient else {

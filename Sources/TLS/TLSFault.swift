@@ -1,7 +1,7 @@
 import COpenSSL
 
-/// Why a TLS connection failed, in words for those who keep the two sides' certificates. OpenSSL's own are those of its
-/// source, and one text for many reasons.
+/// A TLS connection error, described for the operator who manages the certificates. OpenSSL's own messages are cryptic
+/// and use one text for many causes.
 struct TLSFault: Error, CustomStringConvertible {
     let description: String
     private(set) var cause: TLSFailureCause?
@@ -23,12 +23,12 @@ struct TLSFault: Error, CustomStringConvertible {
             }
     }
 
-    /// The connection has ended within the handshake.
+    /// Returns the error for a connection that closed during the handshake.
     static func cutHandshake(_ context: TLSContext) -> TLSFault {
         TLSFault("the \(context.side.other) closed the connection during the TLS handshake; does it use TLS?")
     }
 
-    /// The connection has ended, and the other side had not said that it would: more may have been on its way.
+    /// Returns the error for a connection that closed without close_notify, so data may have been truncated.
     static func truncated(_ context: TLSContext) -> TLSFault {
         TLSFault("the \(context.side.other) closed the connection without a TLS close_notify")
     }
@@ -43,7 +43,7 @@ struct TLSFault: Error, CustomStringConvertible {
             """
     }
 
-    /// What the other side means by an alert (RFC 8446 §6.2).
+    /// Describes an alert from the peer (RFC 8446 §6.2).
     private static func meaning(ofAlert number: Int32, _ context: TLSContext) -> String? {
         let other = "the \(context.side.other)"
         let ours = context.side.isClient ? "our client certificate" : "our certificate"

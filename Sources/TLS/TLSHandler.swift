@@ -1,9 +1,9 @@
 import NIOCore
 
-/// TLS in a channel's pipeline: octets of TLS towards the socket, text towards everybody else.
+/// A channel handler that encrypts outbound and decrypts inbound data.
 ///
-/// Text that was not flushed waits until there is a record's worth, so that small writes share records; then it becomes
-/// octets that the channel counts, so that `isWritable` and promises mean what they mean without TLS.
+/// Unflushed plaintext is buffered up to one record, so that small writes share records. It is then encrypted and
+/// passed to the channel, so `isWritable` and write promises behave as they do without TLS.
 final class TLSHandler: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -12,29 +12,29 @@ final class TLSHandler: ChannelDuplexHandler {
 
     private enum State {
         case waits, shakesHands, isOpen
-        /// The last octets are on their way, or were.
+        /// The connection is closing or closed.
         case isClosed
     }
 
-    /// What fits into a record (RFC 8446 §5.1).
+    /// The maximum plaintext size of a record (RFC 8446 §5.1).
     private static let recordOctets = 1 << 14
-    /// How much text is encrypted at once, so that a great write does not need its length a second time.
+    /// How much plaintext is encrypted at a time, so that a large write is not held in memory twice.
     private static let pieceOctets = 1 << 18
-    /// How much text may wait for the end of the handshake.
+    /// The maximum plaintext that may be buffered before the handshake completes.
     static let waitingOctetsMax = 1 << 20
-    /// How long the last octets may take when a connection is closed.
+    /// How long `close` waits for the final writes.
     private static let closingLimit = TimeAmount.milliseconds(500)
 
-    /// How long the other side may take to read why it was refused.
+    /// How long a rejected client has to read the alert.
     private static let refusalLimit = TimeAmount.seconds(1)
-    /// How much of TLS's own words may wait for a peer that does not read, and yet asks for more.
+    /// The maximum bytes of TLS control messages queued for a peer that keeps triggering them without reading.
     private static let unreadWordsMax = 1 << 16
 
-    /// Nil until the handshake is over.
+    /// Nil until the handshake completes.
     private(set) var agreement: TLSAgreement?
 
     private let session: TLSSession
-    /// Of a client, whom it has asked for.
+    /// The host that a client connects to. Nil on a server.
     private let host: String?
     private let handshakeLimit: TimeAmount?
     private var state = State.waits
@@ -42,18 +42,18 @@ final class TLSHandler: ChannelDuplexHandler {
 
     private var text = ByteBuffer()
     private var promise: EventLoopPromise<Void>?
-    /// What was asked for within the handshake.
+    /// A flush and an output close that were requested during the handshake.
     private var waitingFlush = false
     private var waitingEnd: (isAsked: Bool, promise: EventLoopPromise<Void>?) = (false, nil)
 
     private var hasSentEnd = false
     private var hasReceivedEnd = false
     private var hasToldEnd = false
-    /// Whether somebody has asked for text and got none since.
+    /// Whether a `read` is outstanding that has not produced plaintext yet.
     private var wantsText = false
-    /// The last word is an alert; what still comes is dropped.
+    /// Whether a fatal alert has been sent and further input is being discarded.
     private var isRefusing = false
-    /// Octets of TLS's own words since the peer was last known to read.
+    /// The bytes of TLS control messages written since the channel was last writable.
     private var unreadWords = 0
 
     private init(_ session: TLSSession, host: String?, handshakeLimit: TimeAmount?) {
@@ -62,7 +62,7 @@ final class TLSHandler: ChannelDuplexHandler {
         self.handshakeLimit = handshakeLimit
     }
 
-    /// Puts TLS into a channel's pipeline.
+    /// Adds a TLS handler to a channel's pipeline.
     static func secure(
         _ channel: any Channel, _ context: TLSContext, host: String?, handshakeLimit: TimeAmount?,
         position: ChannelPipeline.SynchronousOperations.Position = .last
@@ -77,7 +77,7 @@ final class TLSHandler: ChannelDuplexHandler {
         try channel.pipeline.syncOperations.addHandler(handler, position: position)
     }
 
-    // MARK: The handshake
+    // MARK: Handshake
 
     func handlerAdded(context: ChannelHandlerContext) {
         if context.channel.isActive { begin(context) }
@@ -97,11 +97,11 @@ final class TLSHandler: ChannelDuplexHandler {
             }
         }
         advance(context)
-        // Without automatic reading nobody else asks for the other side's part.
+        // With `autoRead` off, nothing else would read the peer's handshake messages.
         context.read()
     }
 
-    /// Does what can be done with the octets that have come.
+    /// Advances the handshake and decrypts the available input.
     private func advance(_ context: ChannelHandlerContext) {
         if state == .shakesHands {
             do {
@@ -166,14 +166,14 @@ final class TLSHandler: ChannelDuplexHandler {
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
-        // Octets that made no text yet do not answer who has asked for some.
+        // Keep reading if the bytes produced no plaintext for an outstanding `read`.
         if state == .shakesHands || isRefusing || wantsText, !hasReceivedEnd { context.read() }
         context.fireChannelReadComplete()
-        // After that, since others flush their answers when they have read everything.
+        // Report the end after `channelReadComplete`, on which later handlers flush their responses.
         if hasReceivedEnd, !hasToldEnd { tellEnd(context) }
     }
 
-    /// The other side sends nothing more, and has said so.
+    /// Handles the peer's close_notify as a half-close if that is allowed, and otherwise closes the channel.
     private func tellEnd(_ context: ChannelHandlerContext) {
         hasToldEnd = true
         let staysOpen = try? context.channel.syncOptions?.getOption(.allowRemoteHalfClosure)
@@ -187,7 +187,7 @@ final class TLSHandler: ChannelDuplexHandler {
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard event as? ChannelEvent == .inputClosed else { return context.fireUserInboundEventTriggered(event) }
         if isRefusing { return context.close(promise: nil) }
-        // The socket's end says nothing new after that of TLS, and is a cut without it.
+        // A TCP half-close is redundant after close_notify, and is a truncation without it.
         cut(context)
     }
 
@@ -200,7 +200,7 @@ final class TLSHandler: ChannelDuplexHandler {
     func handlerRemoved(context: ChannelHandlerContext) { stop(ChannelError.ioOnClosedChannel) }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // A reset within the handshake says no more than its end does.
+        // Treat a reset during the handshake like a close.
         if state == .shakesHands, error is IOError { cut(context) } else { context.fireErrorCaught(error) }
     }
 
@@ -241,7 +241,7 @@ final class TLSHandler: ChannelDuplexHandler {
         context.flush()
     }
 
-    /// Gives the waiting text to the channel, as octets of TLS.
+    /// Encrypts the buffered plaintext and writes it to the channel.
     private func encrypt(_ context: ChannelHandlerContext) {
         var text = ByteBuffer()
         swap(&text, &self.text)
@@ -259,11 +259,11 @@ final class TLSHandler: ChannelDuplexHandler {
             context.write(wrapOutboundOut(octets), promise: text.readableBytes == 0 ? promise : nil)
             if text.readableBytes == 0 { return }
         }
-        // Nothing was written; its promise still comes after those before it.
+        // There was no data, but the promise must still complete in order.
         if let promise { context.write(wrapOutboundOut(text), promise: promise) }
     }
 
-    /// Sends what TLS itself has to say; returns how many octets that are.
+    /// Sends pending TLS control messages and returns their size.
     @discardableResult
     private func send(_ context: ChannelHandlerContext) -> Int {
         guard let octets = session.takeOutput(context.channel.allocator) else { return 0 }
@@ -271,7 +271,7 @@ final class TLSHandler: ChannelDuplexHandler {
         return octets.readableBytes
     }
 
-    // MARK: The end
+    // MARK: Closing
 
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         switch (mode, state) {
@@ -283,16 +283,16 @@ final class TLSHandler: ChannelDuplexHandler {
         }
     }
 
-    /// Says that nothing more comes, and closes when that is sent.
+    /// Sends close_notify, and closes when it has been written.
     private func end(_ context: ChannelHandlerContext, _ mode: CloseMode, _ promise: EventLoopPromise<Void>?) {
-        // What was not flushed is not sent, as without TLS.
+        // Unflushed writes are dropped, as they are without TLS.
         failWaiting(mode == .all ? ChannelError.ioOnClosedChannel : ChannelError.outputClosed)
         if !hasSentEnd { session.end() }
         hasSentEnd = true
         let sent = context.eventLoop.makePromise(of: Void.self)
         if mode == .all {
             state = .isClosed
-            // Nobody waits longer for a peer that does not read.
+            // Limit the wait for a peer that does not read.
             timer = context.eventLoop.scheduleTask(in: Self.closingLimit) { sent.succeed() }
         }
         sent.futureResult.assumeIsolated().whenComplete { _ in
@@ -300,33 +300,33 @@ final class TLSHandler: ChannelDuplexHandler {
             if context.channel.isActive {
                 context.close(mode: mode, promise: promise)
             } else {
-                // The other side was faster.
+                // The peer closed first.
                 promise?.succeed()
             }
         }
-        // An empty write, too, is done when those before it are.
+        // Even an empty write completes only after the earlier ones.
         let octets = session.takeOutput(context.channel.allocator) ?? ByteBuffer()
         context.writeAndFlush(wrapOutboundOut(octets), promise: sent)
     }
 
-    /// Ends the connection because of a fault.
+    /// Closes the connection with an error.
     private func fail(_ context: ChannelHandlerContext, _ fault: TLSFault) {
         guard state != .isClosed else { return }
         let isRefusal = state == .shakesHands && !session.context.side.isClient
-        // The alert that says why, when there is one.
+        // Send the alert, if OpenSSL produced one.
         let hasWord = send(context) > 0
         stop(fault)
         context.fireErrorCaught(fault)
         guard isRefusal, hasWord, context.channel.isActive else { return context.close(promise: nil) }
-        // A client may have sent its request already. To close with that unread would reset the connection, and the
-        // client might never see the alert.
+        // The client may already have sent its request. Closing with unread input would reset the connection, and the
+        // client could lose the alert.
         isRefusing = true
         timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.refusalLimit) { context.close(promise: nil) }
         context.close(mode: .output, promise: nil)
         context.read()
     }
 
-    /// Nothing goes in or out any more.
+    /// Enters the closed state and fails all pending operations.
     private func stop(_ error: any Error) {
         state = .isClosed
         timer?.cancel()

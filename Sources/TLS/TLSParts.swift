@@ -1,10 +1,10 @@
-/// The contents of the PEM files behind one side of TLS connections, as they were read.
+/// The contents of the PEM files for one side of a TLS connection.
 package struct TLSParts: Sendable {
-    /// Certificates of the authorities that are trusted; nil: the system's.
+    /// The CA bundle, or nil for the system trust store.
     package var authorities: [UInt8]?
-    /// This side's own certificate, with those between it and its authority.
+    /// The local certificate, followed by any intermediate certificates.
     package var certificate: [UInt8]?
-    /// The key of `certificate`.
+    /// The private key of `certificate`.
     package var key: [UInt8]?
 
     package init(authorities: [UInt8]? = nil, certificate: [UInt8]? = nil, key: [UInt8]? = nil) {
@@ -14,7 +14,7 @@ package struct TLSParts: Sendable {
     }
 }
 
-/// What is wrong with one of the parts; in a form that follows the name of its file.
+/// An error in one of the PEM files. `why` is phrased to follow the file's name.
 package struct TLSPartError: Error, Sendable, Hashable {
     package enum Part: Sendable, Hashable {
         case authorities, certificate, key
@@ -22,20 +22,19 @@ package struct TLSPartError: Error, Sendable, Hashable {
 
     package let part: Part
     package let why: String
-    /// What the file should hold.
+    /// What the file should contain.
     package let expected: String
 }
 
 extension TLSParts {
     func readAuthorities() throws(TLSPartError) -> [Certificate]? { try Self.read(authorities, .authorities) }
 
-    /// When this side's certificate ends, or one of those between it and its authority if that is earlier: seconds
-    /// since 1970. Nil without a certificate.
+    /// The earliest expiry time in the local certificate chain, in Unix seconds. Nil without a certificate.
     package var certificateEnd: Int64? {
         get throws(TLSPartError) { try readCertificate()?.map(\.end).min() }
     }
 
-    /// This side's certificate, and after it those between it and its authority.
+    /// Parses the local certificate chain, leaf first.
     func readCertificate() throws(TLSPartError) -> [Certificate]? { try Self.read(certificate, .certificate) }
 
     private static func read(

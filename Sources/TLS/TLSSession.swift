@@ -1,21 +1,20 @@
 import COpenSSL
 import NIOCore
 
-// SAFETY, for all of this file:
-// - A `TLSSession` is not Sendable: its channel's event loop alone uses it. OpenSSL's errors are a queue of each
-//   thread, which hence is emptied before a call and read right after it.
-// - It owns its SSL, which owns both BIOs; all three are valid from `init` to `deinit`.
-// - Octets are copied by BIO_write, BIO_read, SSL_write and SSL_read, which keep no pointer, and get the counts of the
-//   buffers that they are given.
-// - What the SSL keeps beside itself (`SSL_get_ex_data`) is nothing, or one reference to a certificate that was
-//   refused: `TLSContext` puts it there once.
+// SAFETY, for this whole file:
+// - `TLSSession` is not Sendable and is used only on its channel's event loop. OpenSSL's error queue is per thread, so
+//   it is cleared before each call and read immediately after.
+// - The session owns its SSL, which owns both BIOs. All three are valid from `init` to `deinit`.
+// - BIO_write, BIO_read, SSL_write and SSL_read copy the bytes, retain no pointer, and are given the buffers' sizes.
+// - The SSL's ex data (`SSL_get_ex_data`) is either nil or one reference to a rejected certificate, which `TLSContext`
+//   stores at most once.
 
-/// TLS of one connection, without the connection: what has come goes in, what is to be sent comes out.
+/// The TLS state of one connection, without I/O: an OpenSSL SSL object over two memory BIOs.
 @safe final class TLSSession {
     enum Reading {
-        /// Nothing more until more comes.
+        /// More input is needed.
         case waits
-        /// The other side has said that it sends nothing more.
+        /// The peer sent close_notify.
         case ended
         case failed(TLSFailure)
     }
@@ -25,7 +24,7 @@ import NIOCore
     private let received: OpaquePointer
     private let sends: OpaquePointer
 
-    /// - Parameter host: of a client, whom the server's certificate must be for.
+    /// - Parameter host: For a client, the host that the server's certificate must match.
     init(_ context: TLSContext, host: TLSHost?) throws(TLSFailure) {
         ERR_clear_error()
         guard let ssl = unsafe SSL_new(context.pointer) else { throw .newest() }
@@ -56,7 +55,7 @@ import NIOCore
         let isPossible =
             switch host {
             case .address(let address): unsafe X509_VERIFY_PARAM_set1_ip_asc(parameters, address) == 1
-            // OpenSSL would take a name with a dot in front for all names below it.
+            // OpenSSL would treat a leading dot as matching every subdomain.
             case .name(let name):
                 unsafe !name.isEmpty && !name.hasPrefix(".") && !name.utf8.contains(0)
                     && X509_VERIFY_PARAM_set1_host(parameters, name, 0) == 1 && copenssl_set_server_name(ssl, name) == 1
@@ -65,7 +64,7 @@ import NIOCore
         guard isPossible else { throw .impossibleName }
     }
 
-    /// Takes octets that have come.
+    /// Feeds in bytes received from the peer.
     func receive(_ octets: ByteBuffer) throws(TLSFailure) {
         let count = Int32(clamping: octets.readableBytes)
         guard count > 0 else { return }
@@ -74,7 +73,7 @@ import NIOCore
         guard taken == count else { throw .newest() }
     }
 
-    /// What is to be sent since the last call.
+    /// Returns the bytes to send to the peer, or nil if there are none.
     func takeOutput(_ allocator: ByteBufferAllocator) -> ByteBuffer? {
         let count = unsafe BIO_ctrl_pending(sends)
         guard count > 0 else { return nil }
@@ -85,7 +84,7 @@ import NIOCore
         return octets
     }
 
-    /// Goes on with the handshake; true when it is over.
+    /// Advances the handshake. Returns true when it is complete.
     func handshake() throws(TLSFailure) -> Bool {
         ERR_clear_error()
         let result = unsafe SSL_do_handshake(ssl)
@@ -94,13 +93,13 @@ import NIOCore
         return false
     }
 
-    /// Appends to `text` all that has come.
+    /// Decrypts all available input and appends it to `text`.
     func read(into text: inout ByteBuffer) -> Reading {
         while true {
             var count = 0
             var result: Int32 = 0
             ERR_clear_error()
-            // No text is longer than what it came in; the rest is of a record that had begun to come.
+            // Plaintext is never longer than its ciphertext; `SSL_pending` adds the rest of a partly read record.
             let space = max(512, unsafe BIO_ctrl_pending(received) + Int(SSL_pending(ssl)))
             _ = unsafe text.writeWithUnsafeMutableBytes(minimumWritableBytes: space) { space in
                 result = unsafe SSL_read_ex(ssl, space.baseAddress, space.count, &count)
@@ -115,7 +114,7 @@ import NIOCore
         }
     }
 
-    /// Encrypts a text.
+    /// Encrypts plaintext. The result is available from `takeOutput`.
     func write(_ text: ByteBuffer) throws(TLSFailure) {
         guard text.readableBytes > 0 else { return }
         ERR_clear_error()
@@ -126,14 +125,14 @@ import NIOCore
         guard result == 1 else { throw failure() }
     }
 
-    /// Says that nothing more will be sent. The other side may still send.
+    /// Queues close_notify. The peer may still send.
     func end() {
-        // What fails is a session that has failed before, whose end nobody waits for.
+        // This fails only if the session has already failed, so the result is ignored.
         _ = unsafe SSL_shutdown(ssl)
         ERR_clear_error()
     }
 
-    /// What the two sides have agreed on; to be asked when the handshake is over.
+    /// The negotiated parameters. Valid only after the handshake.
     var agreement: TLSAgreement {
         var (start, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
         unsafe SSL_get0_alpn_selected(ssl, &start, &count)
@@ -146,7 +145,7 @@ import NIOCore
             isResumed: unsafe SSL_session_reused(ssl) == 1)
     }
 
-    /// Why the last call has failed.
+    /// Returns the reason that the last OpenSSL call failed.
     private func failure() -> TLSFailure {
         guard let refused = unsafe SSL_get_ex_data(ssl, 0).map({ OpaquePointer($0) }),
             unsafe X509_up_ref(refused) == 1
@@ -159,18 +158,18 @@ import NIOCore
     }
 }
 
-/// Why TLS has failed, as the library tells it.
+/// A TLS failure as OpenSSL reports it.
 enum TLSFailure: Error {
-    /// The other side's certificate is not good, or, with `isOfOther`, it is for another name.
+    /// The peer's certificate was rejected. `isOfOther` is true if the reason is a host name or address mismatch.
     case refused(Certificate, isOfOther: Bool)
-    /// No certificate can be for the host.
+    /// The host is not a valid name for a certificate.
     case impossibleName
-    /// The other side has given up, with an alert (RFC 8446 §6.2).
+    /// The peer sent a fatal alert (RFC 8446 §6.2).
     case alert(Int32)
-    /// Another error of OpenSSL's: its number among those of libssl, or 0, and its text.
+    /// Any other OpenSSL error, with its libssl reason code (or 0) and its text.
     case other(Int32, String)
 
-    /// The newest error of this thread, which forgets it.
+    /// Returns this thread's most recent OpenSSL error and clears the queue.
     static func newest() -> TLSFailure {
         let (number, text) = newestReason()
         return SSL_AD_REASON_OFFSET..<SSL_AD_REASON_OFFSET + 256 ~= number

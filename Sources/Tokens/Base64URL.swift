@@ -1,11 +1,11 @@
 import Basics
 
-/// Octets in letters that need no escape in a URL or a header (RFC 4648 §5), without padding, as RFC 7515 §2 has them.
+/// The URL-safe base64 encoding (RFC 4648 §5) without padding, as specified in RFC 7515 §2.
 package enum Base64URL {
     package static func encode(_ octets: some Sequence<UInt8>) -> String { Base64Text.encode(octets, .url) }
 
-    /// Nil for anything but the one text that `encode` gives for some octets: no padding, no other letters, no bits
-    /// that belong to nothing. Otherwise one token would have several texts.
+    /// Decodes canonical base64url only, so that a token has exactly one valid encoding. Returns nil for padding,
+    /// invalid characters or non-zero trailing bits.
     package static func decode(_ text: some Collection<UInt8>) -> [UInt8]? {
         Base64Text.decode(text, .url, isOnlyForm: true)
     }

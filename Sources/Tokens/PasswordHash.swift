@@ -1,7 +1,8 @@
 package import Cryptography
 
-/// What is kept of a password: scrypt's result (RFC 7914) with its parameters and salt, as one word without blanks:
-/// `$scrypt$ln=15,r=8,p=1$SALT$KEY`, both in base64url.
+/// An scrypt password hash (RFC 7914) with its parameters and salt.
+///
+/// Its text format is `$scrypt$ln=15,r=8,p=1$SALT$KEY`, where the salt and key are in base64url.
 package struct PasswordHash: Sendable, CustomStringConvertible {
     private let roundsLog: Int
     private let blockSize: Int
@@ -10,11 +11,11 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
     private let key: SecretOctets
 
     private static let octets = 32
-    /// What a check may take: 256 MiB, and sixteen times as long as with `parallelism` 1.
+    /// The maximum memory that verifying a password may use. `parallelismMax` limits the CPU time.
     private static let memoryMax = 256 << 20
     private static let parallelismMax = 16
 
-    /// Reads its text; nil for any other, and for one whose check would take too much.
+    /// Parses a hash. Returns nil if it is malformed or its cost parameters exceed the limits.
     package init?(_ text: some StringProtocol) {
         let parts = text.split(separator: "$", omittingEmptySubsequences: false)
         guard parts.count == 5, parts[0].isEmpty, parts[1] == "scrypt" else { return nil }
@@ -39,7 +40,7 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
         self.key = key
     }
 
-    /// Of a new password. Takes 32 MiB for about a tenth of a second, as each check does.
+    /// Hashes a password with a random salt. Like each verification, this takes 32 MiB and about 100 ms.
     package init(of password: String) throws(CryptographyError) {
         let salt = [UInt8].random(count: 16)
         let scrypt = Scrypt(rounds: 1 << 15, blockSize: 8)
@@ -47,7 +48,7 @@ package struct PasswordHash: Sendable, CustomStringConvertible {
         self.init(15, 8, 1, salt, key)
     }
 
-    /// Whether it is of this password. Not for event loops.
+    /// Returns whether `password` matches this hash. This is slow, so do not call it on an event loop.
     package func isOf(_ password: String) throws(CryptographyError) -> Bool {
         let scrypt = Scrypt(rounds: 1 << roundsLog, blockSize: blockSize, parallelism: parallelism)
         return try scrypt.key(passphrase: Array(password.utf8), salt: salt, count: key.count) == key

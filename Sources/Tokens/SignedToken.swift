@@ -1,16 +1,16 @@
 import JSON
 import RegistryStore
 
-/// A token in its three parts (RFC 7515 §7.1), read and not checked yet.
+/// A token that has been split into its three parts (RFC 7515 §7.1) but not yet verified.
 struct SignedToken {
-    /// The `alg` of its head; nil when it has none.
+    /// The `alg` header parameter, if present.
     let algorithm: String?
     let keyID: String?
     let hasExtensions: Bool
     let claims: TokenObject
-    /// What is signed.
+    /// The signing input: the encoded header and payload.
     let message: [UInt8]
-    /// Nil when its text is no base64url.
+    /// The signature, or nil if it is not valid base64url.
     let signature: [UInt8]?
 
     init(_ text: String) throws(TokenFault) {
@@ -28,8 +28,10 @@ struct SignedToken {
     }
 }
 
-/// The members of a JSON object. Unlike those of registrations, their names count letter by letter, and none may come
-/// twice: two readers could take different ones.
+/// A JSON object in a token or key.
+///
+/// Unlike in registrations, field names are case-sensitive. Duplicates are rejected, because two parsers could pick
+/// different values.
 struct TokenObject {
     private let members: [(String, JSONValue)]
 
@@ -41,7 +43,7 @@ struct TokenObject {
         self = object
     }
 
-    /// Nil for anything but an object whose members have different names.
+    /// Returns nil unless `value` is an object with unique field names.
     init?(_ value: JSONValue) {
         guard case .object(let members) = value, Set(members.map { Array($0.0.utf8) }).count == members.count else {
             return nil

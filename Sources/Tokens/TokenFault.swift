@@ -1,24 +1,24 @@
-/// Why a token is not taken; for the log. Clients hear only that it is not, since the reason would help who guesses.
+/// The reason why a token was rejected. It is logged but not returned to clients, because it would help an attacker.
 package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
-    /// It is no token of this kind at all, and may be one of another.
+    /// The token is not a JWT. It may be a token of another kind.
     case malformed(String)
-    /// More octets than any token needs.
+    /// The token exceeds the size limit. The value is its length in bytes.
     case tooLong(Int)
-    /// Its head names another algorithm than the keys have, or none.
+    /// The `alg` header is missing or matches no configured key.
     case algorithm(String)
-    /// It names a key that is not here.
+    /// The `kid` header matches no configured key.
     case unknownKey(String)
-    /// It asks for something that must be understood and is not (`crit`).
+    /// The token has a `crit` header. No extensions are supported.
     case extensions
     case signature
-    /// By so many seconds.
+    /// The token expired this many seconds ago.
     case expired(Double)
     case notYetValid(Double)
     case claim(String, expected: String)
     /// The claim is missing, or holds none of the accepted values.
     case unexpectedClaim(String, found: [String], accepted: [String])
 
-    /// Whether it may be a token of another kind.
+    /// Whether the token is not a JWT, so that another authentication method may accept it.
     package var isOfAnotherKind: Bool {
         if case .malformed = self { return true }
         return false
@@ -49,7 +49,7 @@ package enum TokenFault: Error, Hashable, Sendable, CustomStringConvertible {
         seconds < 1e9 ? "\(Int64(seconds.rounded(.up))) s" : "more than 30 years"
     }
 
-    /// What a token says, short enough for a log line and without anything that steers a terminal.
+    /// Quotes text from a token for logging, truncating it and replacing control characters.
     static func quoted(_ text: String) -> String {
         let shown = text.unicodeScalars.prefix(40).map {
             $0.value < 0x20 || (0x7f...0x9f).contains($0.value) ? "?" : $0

@@ -1,24 +1,24 @@
 package import Cryptography
 
-/// A key that tokens are signed with, and the one way in which it signs: a token's own word for its algorithm decides
-/// nothing (RFC 8725 §3.1).
+/// A key that verifies tokens with one fixed algorithm. A token's `alg` header cannot change the algorithm (RFC 8725
+/// §3.1).
 package struct TokenKey: Sendable {
     private enum Material: Sendable {
         case shared(SecretOctets)
         case ofIssuer(PublicKey)
     }
 
-    /// Its `kid` in a set of keys; nil when it has none.
+    /// The key ID (`kid`), if the key has one.
     package let id: String?
     private let material: Material
 
-    /// One that issuer and server share (HS256). It must not be empty.
+    /// Creates an HS256 key from a shared secret, which must not be empty.
     package init(secret: SecretOctets, id: String? = nil) {
         self.id = id
         material = .shared(secret)
     }
 
-    /// The issuer's public one.
+    /// Creates a key from the issuer's public key.
     package init(_ key: PublicKey, id: String? = nil) throws(TokenKeyError) {
         // RFC 7518 §3.3.
         guard key.algorithm != .rsaSHA256 || key.bits >= 2_048 else {
@@ -29,7 +29,7 @@ package struct TokenKey: Sendable {
         material = .ofIssuer(key)
     }
 
-    /// Its algorithm as tokens name it (RFC 7518 §3.1, RFC 8037 §3.1).
+    /// The key's algorithm, as named in the `alg` header (RFC 7518 §3.1, RFC 8037 §3.1).
     package var algorithm: String {
         switch material {
         case .shared: "HS256"
@@ -43,7 +43,7 @@ package struct TokenKey: Sendable {
         }
     }
 
-    /// How many octets a shared key has.
+    /// The length of the shared secret in bytes, or nil for a public key.
     package var sharedOctets: Int? { sharedSecret?.count }
 
     /// Nil for a public key.
@@ -61,7 +61,7 @@ package struct TokenKey: Sendable {
     }
 }
 
-/// Why a file has no key that tokens can be checked with.
+/// The reason why a key or key file cannot be used for tokens.
 package struct TokenKeyError: Error, Hashable, Sendable {
     package let why: String
     package let expected: String

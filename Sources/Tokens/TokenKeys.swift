@@ -2,29 +2,31 @@ import Cryptography
 import JSON
 import RegistryStore
 
-/// The keys of a server, and what it demands of a token.
+/// The set of keys with which a server verifies tokens.
 package struct TokenKeys: Sendable {
-    /// Octets of a token: proxies and clients bound the whole head of a request by this much.
+    /// The maximum length of a token in bytes. Proxies and clients commonly apply this limit to all request headers
+    /// together.
     package static let octetsMax = 8_192
-    /// Keys of a set: a token without a key's id is tried with each of its algorithm.
+    /// The maximum number of keys. It limits the work for a token without a `kid`, which is tried against every key
+    /// with its algorithm.
     package static let countMax = 32
 
     package let keys: [TokenKey]
 
     package init(_ keys: [TokenKey]) { self.keys = keys }
 
-    /// What a good token says.
+    /// The claims of a valid token.
     package struct Claims: Hashable, Sendable {
         package let namespace: String
-        /// When it ends, in seconds since 1970; nil: never.
+        /// The expiry time in seconds since 1970, or nil if the token never expires.
         package let end: Double?
     }
 
-    /// Checks a token.
+    /// Verifies a token and returns its claims.
     ///
     /// - Parameters:
-    ///   - now: seconds since 1970.
-    ///   - requirements: the issuer and audience that the token must name.
+    ///   - now: The current time in seconds since 1970.
+    ///   - requirements: The issuer and audience that the token must name.
     package func claims(
         of token: String, at now: Double, requiring requirements: ClaimRequirements = ClaimRequirements()
     ) throws(TokenFault) -> Claims {
@@ -45,7 +47,7 @@ package struct TokenKeys: Sendable {
         guard !token.hasExtensions else { throw .extensions }
         var candidates = keys
         if let id = token.keyID {
-            // Keys from a secret or a PEM file have no id, and their issuers may name one.
+            // Keys from a secret or a PEM file have no ID, but their issuers may still set `kid`.
             let named = keys.filter { $0.id.map { $0.utf8.elementsEqual(id.utf8) } ?? false }
             candidates = named.isEmpty ? keys.filter { $0.id == nil } : named
             if candidates.isEmpty { throw .unknownKey(TokenFault.quoted(id)) }
@@ -57,7 +59,7 @@ package struct TokenKeys: Sendable {
         else { throw .signature }
     }
 
-    /// A date among the claims, in seconds since 1970, with fractions (RFC 7519 §2).
+    /// Returns a date claim in possibly fractional seconds since 1970 (RFC 7519 §2), or nil if it is absent.
     private static func date(_ name: String, _ claims: TokenObject) throws(TokenFault) -> Double? {
         guard let value = claims[name] else { return nil }
         guard case .number(let text) = value, let seconds = Double(text) else {
@@ -67,11 +69,11 @@ package struct TokenKeys: Sendable {
     }
 }
 
-// MARK: Files of keys
+// MARK: Key files
 
 extension TokenKeys {
-    /// From the text of a file with public keys: PEM, or JSON web keys (RFC 7517). Of those, keys of other kinds and
-    /// for other uses are left out.
+    /// Parses a file of PEM public keys or JSON web keys (RFC 7517). JSON web keys with an unsupported type or use are
+    /// skipped.
     package init(file text: [UInt8]) throws(TokenKeyError) {
         let first = text.first { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }
         let keys = first == UInt8(ascii: "{") ? try Self.webKeys(text) : try Self.pemKeys(text)

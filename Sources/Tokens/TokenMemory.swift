@@ -1,22 +1,22 @@
 import Cryptography
 
-/// What stands for a token where it is remembered: nobody who reads the memory can use it, and comparing two takes the
-/// same time whatever they are.
+/// The SHA-256 hash of a token, used as a cache key. It cannot be used as a credential if memory leaks, and is compared
+/// in constant time.
 package struct TokenHash: Hashable, Sendable {
     private let digest: SecretOctets
 
     package init(_ token: String) { digest = SecretOctets(HashFunction.sha256.digest(Array(token.utf8))) }
 }
 
-/// Tokens that were found good, or given out, until they end: checking a signature or a password costs more than all
-/// else of a request.
+/// A cache of verified or issued tokens. It exists because checking a signature or password costs more than the rest of
+/// a request.
 ///
-/// There are two halves: what is asked for goes into the newer one, and when that is full, the older one is forgotten
-/// whole. So what is in use stays, at no cost of its own.
+/// The cache approximates LRU with two generations. Tokens move to the newer generation when they are used, and when
+/// that is full, the older generation is dropped as a whole. Expired tokens are never returned.
 package struct TokenMemory<Content: Sendable>: Sendable {
     private struct Note {
         let content: Content
-        /// In seconds since 1970; nil: never.
+        /// The expiry time in seconds since 1970, or nil if the token never expires.
         let end: Double?
     }
 
@@ -25,7 +25,7 @@ package struct TokenMemory<Content: Sendable>: Sendable {
     private var older: [TokenHash: Note] = [:]
     private var past = TokenCounts()
 
-    /// - Parameter bound: tokens at most.
+    /// - Parameter bound: The maximum number of cached tokens.
     package init(bound: Int = 65_536) { half = max(1, bound / 2) }
 
     package var counts: TokenCounts {
@@ -34,7 +34,7 @@ package struct TokenMemory<Content: Sendable>: Sendable {
         return counts
     }
 
-    /// What is remembered of a token that has not ended; nil when it is not known.
+    /// Returns the cached content for a token, or nil if the token is unknown or has expired.
     package mutating func content(of token: TokenHash, at now: Double) -> Content? {
         var found = newer[token]
         if found == nil, let note = older.removeValue(forKey: token) {
@@ -63,7 +63,7 @@ package struct TokenMemory<Content: Sendable>: Sendable {
         newer[token] = note
     }
 
-    /// Forgets all, since other keys or passwords count now.
+    /// Removes all tokens. Call it when keys or passwords change.
     package mutating func clear() {
         newer = [:]
         older = [:]
@@ -72,11 +72,11 @@ package struct TokenMemory<Content: Sendable>: Sendable {
 
 package struct TokenCounts: Hashable, Sendable {
     package var kept = 0
-    /// Requests whose token was known.
+    /// The number of lookups that found the token in the cache.
     package var hits = 0
-    /// Requests whose token had to be checked.
+    /// The number of lookups that did not find the token, or found it expired.
     package var misses = 0
-    /// Good tokens that were forgotten for want of room.
+    /// The number of tokens evicted because the cache was full.
     package var dropped = 0
 
     package init() {}

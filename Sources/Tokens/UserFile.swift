@@ -1,12 +1,14 @@
 import Basics
 
-/// The users of a file, one a line: name, hash of the password, namespace, and prefixes of the keys that they may use;
-/// without any it is all keys. Blanks in a name are written `%20`. Lines that begin with `#` are remarks.
+/// A parsed file of users for etcd authentication.
+///
+/// Each line has a name, a password hash, a namespace and, optionally, the key prefixes that the user may access.
+/// Spaces in a field are written as `%20`. Lines that start with `#` are comments.
 package struct UserFile: Sendable {
     package struct User: Sendable {
         package let password: PasswordHash
         package let namespace: String
-        /// Empty: all keys of the namespace.
+        /// The key prefixes that the user may access. If empty, the user may access the whole namespace.
         package let prefixes: [[UInt8]]
     }
 
@@ -17,12 +19,12 @@ package struct UserFile: Sendable {
 
     package let users: [String: User]
 
-    /// Nobody.
+    /// Creates an empty set of users.
     package init() { users = [:] }
 
     package init(_ text: String) throws(Fault) {
         var users: [String: User] = [:]
-        // By octets, as `line` writes them: as text a blank and an accent behind it would be one character.
+        // Split bytes rather than characters: a space followed by a combining accent is a single `Character`.
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (number, line) in lines.enumerated() {
             let words = line.split { [0x20, 0x09, 0x0d].contains($0) }.map { Substring($0) }
@@ -44,7 +46,7 @@ package struct UserFile: Sendable {
         self.users = users
     }
 
-    /// The line of a user.
+    /// Formats a user as one line of the file.
     package static func line(name: String, password: PasswordHash, namespace: String, prefixes: [String]) -> String {
         ([encode(name), password.description, encode(namespace)] + prefixes.map(encode)).joined(separator: " ")
     }
@@ -54,7 +56,7 @@ package struct UserFile: Sendable {
     }
 
     private static func decode(_ word: Substring) -> [UInt8] {
-        // A lone % stands for itself.
+        // A % that does not start an escape is taken literally.
         PercentText.decode(Array(word.utf8)[...]) { (_) throws(Never) in }
     }
 }

@@ -2,10 +2,10 @@ import Cryptography
 import JSON
 import RegistryStore
 
-/// One JSON web key (RFC 7517 §4) among others.
+/// One JSON web key in a key set (RFC 7517 §4).
 struct WebKey {
     private let members: TokenObject
-    /// Its place among the others, for errors.
+    /// The key's 1-based position in the set, for error messages.
     private let number: Int
 
     init(_ members: TokenObject, number: Int) {
@@ -13,7 +13,8 @@ struct WebKey {
         self.number = number
     }
 
-    /// Nil when no token is checked with it here: keys of later kinds may stand beside ours (RFC 7517 §5).
+    /// The verification key, or nil if its type or use is not supported. Such keys must be ignored rather than rejected
+    /// (RFC 7517 §5).
     var key: TokenKey? {
         get throws(TokenKeyError) {
             guard isForSignatures else { return nil }

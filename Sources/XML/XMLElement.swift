@@ -1,9 +1,9 @@
 /// One element of a document.
 package struct XMLElement: Equatable, Sendable {
     package var name: String
-    /// In the order in which they stand.
+    /// The attributes in document order.
     package var attributes: [XMLAttribute]
-    /// All its own text in one, whatever stands between the pieces.
+    /// The element's own text, concatenated across its child elements.
     package var text: String
     package var children: [XMLElement]
 
@@ -27,23 +27,23 @@ package struct XMLAttribute: Equatable, Sendable {
     }
 }
 
-/// Why octets are not the XML that is read here.
+/// An XML syntax error or exceeded limit.
 package struct XMLError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// Byte offset of the place.
+    /// The byte offset of the error.
     package let offset: Int
     package let reason: String
 
     package var description: String { "at byte \(offset): \(reason)" }
 }
 
-/// What a document may have. Beyond it, it is refused.
+/// Limits on a document. One that exceeds them is rejected.
 package struct XMLLimits: Sendable {
-    /// Octets of the document.
+    /// The maximum document size in bytes.
     package var bytes = 1 << 20
-    /// Elements within each other.
+    /// The maximum nesting depth of elements.
     package var depth = 32
     package var elements = 16_384
-    /// Attributes of one element.
+    /// The maximum number of attributes per element.
     package var attributes = 32
 
     package init() {}

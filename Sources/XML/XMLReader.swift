@@ -1,13 +1,13 @@
-/// Reads a document of XML 1.0 in UTF-8: elements, attributes, text, CDATA, the five entities that need no declaration,
-/// and references to characters. Comments and processing instructions are skipped. Document type declarations are
-/// refused, and with them the entities that they declare: those can name files, and grow without end.
+/// Parses an XML 1.0 document in UTF-8: elements, attributes, text, CDATA, the five predefined entities and character
+/// references. Comments and processing instructions are skipped. Document type declarations are rejected, because their
+/// entities can read files and expand without limit.
 ///
-/// One pass over the octets, without recursion; `XMLLimits` bounds the rest.
+/// It makes one pass without recursion, within `XMLLimits`.
 package struct XMLReader {
     private let bytes: [UInt8]
     private let limits: XMLLimits
     private var offset = 0
-    /// The elements that have begun and not ended, the outermost first.
+    /// The open elements, outermost first.
     private var open: [XMLElement] = []
     private var root: XMLElement?
     private var count = 0
@@ -25,7 +25,7 @@ package struct XMLReader {
         guard bytes.count <= limits.bytes else {
             throw XMLError(offset: limits.bytes, reason: "longer than \(limits.bytes) bytes")
         }
-        // With or without a byte order mark, one of the first two octets tells.
+        // UTF-16 is recognizable from the first two bytes, with or without a byte order mark.
         if bytes.starts(with: [0xfe, 0xff]) || bytes.starts(with: [0xff, 0xfe]) || bytes.prefix(2).contains(0) {
             throw XMLError(offset: 0, reason: "the document is UTF-16; encode it as UTF-8")
         }
@@ -68,7 +68,7 @@ package struct XMLReader {
         }
     }
 
-    /// What stands between two marks, without them.
+    /// Consumes a delimited construct and returns the bytes between its delimiters.
     private mutating func take(after start: StaticString, until end: StaticString) throws(XMLError) -> [UInt8] {
         let first = offset + start.utf8CodeUnitCount
         let mark = Array(end.description.utf8)
@@ -165,7 +165,7 @@ package struct XMLReader {
             case UInt8(ascii: "<"): throw fail("\"<\" in the value of \(name)")
             case UInt8(ascii: "&"): value += try readReference()
             case let byte:
-                // Line ends and tabs in values are blanks (XML 1.0 section 3.3.3).
+                // Newlines and tabs in attribute values become spaces (XML 1.0 section 3.3.3).
                 value.append(XMLText.isBlank(byte) ? UInt8(ascii: " ") : byte)
                 offset += 1
             }
@@ -194,7 +194,7 @@ package struct XMLReader {
         try append(text, from: start)
     }
 
-    /// Line ends are one newline each, however they are written (XML 1.0 section 2.11).
+    /// Normalizes CRLF and CR to LF (XML 1.0 section 2.11).
     private static func withPlainLineEnds(_ text: some Collection<UInt8>) -> [UInt8] {
         var plain: [UInt8] = []
         plain.reserveCapacity(text.count)
@@ -225,9 +225,9 @@ package struct XMLReader {
         return text
     }
 
-    /// Reads `&…;` and gives what it stands for.
+    /// Reads a `&…;` reference and returns its character as UTF-8.
     private mutating func readReference() throws(XMLError) -> [UInt8] {
-        // The longest that means something is &#x10FFFF;, with some zeros before it.
+        // The longest valid reference is `&#x10FFFF;`, plus some leading zeros.
         let rest = bytes[(offset + 1)...].prefix(16)
         guard let end = rest.firstIndex(of: UInt8(ascii: ";")) else { throw fail("\"&\" must be escaped as &amp;") }
         let name = String(decoding: rest[..<end], as: UTF8.self)

@@ -1,8 +1,8 @@
-/// Writes a document front to back without building a tree. Names are the caller's to choose well (`XMLText.isInName`);
-/// text may be any: what XML has no character for becomes U+FFFD.
+/// A streaming XML writer. The caller must pass valid names (`XMLText.isInName`). Text is escaped, and characters that
+/// XML does not allow become U+FFFD.
 package struct XMLWriter {
     package private(set) var bytes: [UInt8] = []
-    /// The names of the elements that have begun and not ended.
+    /// The names of the open elements.
     private var open: [String] = []
 
     package init() {}
@@ -13,7 +13,7 @@ package struct XMLWriter {
         open.append(name)
     }
 
-    /// Ends the element that was begun last.
+    /// Closes the innermost open element.
     package mutating func end() {
         guard let name = open.popLast() else { return }
         raw("</")
@@ -21,7 +21,7 @@ package struct XMLWriter {
         raw(">")
     }
 
-    /// An element without others in it.
+    /// Writes an element that has no children.
     package mutating func element(_ name: String, _ text: String, attributes: [XMLAttribute] = []) {
         if text.isEmpty {
             start(name, attributes)
@@ -63,7 +63,7 @@ package struct XMLWriter {
             case "<": raw("&lt;")
             case ">": raw("&gt;")
             case "\"" where isValue: raw("&quot;")
-            // Readers make other line ends and blanks of these.
+            // Parsers would normalize these to newlines or spaces.
             case "\r": raw("&#13;")
             case "\n" where isValue: raw("&#10;")
             case "\t" where isValue: raw("&#9;")

@@ -2,18 +2,17 @@ import CYAML
 
 // The only file that calls libyaml.
 //
-// SAFETY, for all of it:
-// - `parser` and `input` are allocated in `init` and freed in `deinit`; libyaml keeps the addresses of both in the
-//   parser, which hence never moves.
-// - `input` holds all `count` octets for as long as the parser reads them; nobody writes to it.
-// - An event is deleted before `next` returns; what it points to is copied until then. libyaml sets those members of
-//   its union that belong to its type.
-// - The texts of errors are constants of libyaml that end with a zero.
+// SAFETY, for the whole file:
+// - `parser` and `input` are allocated in `init` and freed in `deinit`. libyaml stores both addresses in the
+//   parser, so neither ever moves.
+// - `input` holds the whole file for as long as the parser reads it, and is never written again.
+// - An event's data is copied before `next` deletes it. libyaml sets the union members that match its type.
+// - Error messages are NUL-terminated constants of libyaml.
 
-/// What libyaml finds in a file, one after the other.
+/// The stream of libyaml parser events for a file.
 @safe final class YAMLEvents {
     enum Kind: Hashable {
-        /// What `*name` stands for is to be repeated.
+        /// An alias, `*name`.
         case alias(String)
         case text(String, isQuoted: Bool)
         case list
@@ -22,15 +21,15 @@ import CYAML
         case close
         /// The end of the file.
         case end
-        /// A document begins; its value follows.
+        /// The start of a document. Its value follows.
         case document
-        /// What says nothing of values, like the end of a document.
+        /// An event that does not affect values, such as the end of a document.
         case other
     }
 
     struct Event {
         var kind: Kind
-        /// The name that the value gets by `&name`.
+        /// The value's anchor, `&name`.
         var anchor: String?
         let place: YAMLPlace
     }
@@ -48,13 +47,13 @@ import CYAML
     }
 
     deinit {
-        // Also sound for a parser that was not initialized: then all of it is zero.
+        // This is also safe if initialization failed, because the parser is then all zeros.
         unsafe yaml_parser_delete(parser)
         unsafe parser.deallocate()
         unsafe input.deallocate()
     }
 
-    /// The next event; `end` again and again at the end.
+    /// Returns the next event. After the end of the file, it keeps returning `end`.
     func next() throws(YAMLError) -> Event {
         var event = unsafe yaml_event_t()
         guard unsafe yaml_parser_parse(parser, &event) == 1 else { throw error }
@@ -80,7 +79,7 @@ import CYAML
             copy.kind = .map
             copy.anchor = unsafe text(event.data.mapping_start.anchor)
         case YAML_SEQUENCE_END_EVENT, YAML_MAPPING_END_EVENT: copy.kind = .close
-        // libyaml gives an event of no type to who asks on after the end.
+        // After the end of the stream, libyaml returns `YAML_NO_EVENT`.
         case YAML_STREAM_END_EVENT, YAML_NO_EVENT: copy.kind = .end
         case YAML_DOCUMENT_START_EVENT: copy.kind = .document
         default: break
@@ -97,18 +96,18 @@ import CYAML
         let parser = unsafe self.parser.pointee
         guard unsafe parser.error != YAML_MEMORY_ERROR else { return Self.outOfMemory }
         let problem = unsafe parser.problem.map { unsafe String(cString: $0) } ?? "unknown parser error"
-        // Octets that are no text have an offset alone.
+        // Encoding errors have only a byte offset.
         let place =
             unsafe parser.error == YAML_READER_ERROR
             ? self.place(at: parser.problem_offset) : Self.place(parser.problem_mark)
         return YAMLError(place: place, reason: "is not valid YAML: " + problem)
     }
 
-    /// The place of an octet of the file.
+    /// Returns the line and column of a byte offset.
     private func place(at offset: Int) -> YAMLPlace {
         let lines = unsafe Array(input.prefix(offset)).split(
             separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        // Columns count characters; in UTF-8 all octets of one but its first begin with the bits 10.
+        // Columns count characters, so skip UTF-8 continuation bytes, which start with the bits 10.
         let column = (lines.last ?? []).count { $0 & 0xC0 != 0x80 }
         return YAMLPlace(line: max(1, lines.count), column: column + 1)
     }

@@ -1,14 +1,14 @@
-/// Reads a file of one YAML document.
+/// Parses a file that contains one YAML document.
 package struct YAMLReader {
-    /// A value with what it costs to look through it.
+    /// A value with its size and depth, for checking `YAMLLimits`.
     private struct Part {
         var value: YAMLValue
-        /// It and all that is in it.
+        /// The number of values, including this one and all nested ones.
         var count = 1
-        /// Lists and maps inside each other; 0 for a text.
+        /// The nesting depth of lists and maps; 0 for a scalar.
         var depth = 0
 
-        /// Counts what is in a list or a map.
+        /// Adds a child's size and depth.
         mutating func take(_ part: Part) {
             count += part.count
             depth = max(depth, part.depth + 1)
@@ -26,9 +26,9 @@ package struct YAMLReader {
         self.limits = limits
     }
 
-    /// The document's value; nil when there is none.
+    /// Returns the document's root value; nil if the file has no document.
     ///
-    /// - Parameter octets: UTF-8, in which what is none counts as U+FFFD, or UTF-16 with its byte-order mark.
+    /// - Parameter octets: UTF-8, in which invalid bytes become U+FFFD, or UTF-16 with a byte order mark.
     package static func read(
         _ octets: [UInt8], limits: YAMLLimits = YAMLLimits()
     ) throws(YAMLError) -> YAMLValue? {
@@ -58,7 +58,7 @@ package struct YAMLReader {
         }
     }
 
-    /// - Parameter depth: lists and maps around it.
+    /// - Parameter depth: The number of enclosing lists and maps.
     private mutating func part(_ event: YAMLEvents.Event, depth: Int) throws(YAMLError) -> Part {
         var part: Part
         switch event.kind {

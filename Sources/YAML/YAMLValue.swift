@@ -1,8 +1,8 @@
-/// A value of a YAML file, and where it stands.
+/// A YAML value and its location in the file.
 package struct YAMLValue: Hashable, Sendable {
     package enum Content: Hashable, Sendable {
-        /// A text, a number, a truth value or a time as it was typed, but for its quotes. With quotes it is a text,
-        /// whatever it looks like; a block (`|`, `>`) counts as quoted.
+        /// A scalar as it was written, without its quotes. A quoted scalar is always a string, and a block scalar (`|`,
+        /// `>`) counts as quoted.
         case text(String, isQuoted: Bool)
         case list([YAMLValue])
         /// Merged members first, then the others in file order. Keys are unique.
@@ -12,7 +12,7 @@ package struct YAMLValue: Hashable, Sendable {
     /// A key of a map with its value. Merge keys (`<<`) are already resolved.
     package struct Member: Hashable, Sendable {
         package let key: String
-        /// Of the key.
+        /// The location of the key.
         package let place: YAMLPlace
         package let value: YAMLValue
         /// Whether the value defines an anchor, so that the member may exist only to be referenced by aliases.
@@ -20,17 +20,17 @@ package struct YAMLValue: Hashable, Sendable {
     }
 
     package let content: Content
-    /// Where it begins. What an alias stands for is where its anchor is.
+    /// Where the value begins. An aliased value has the location of its anchor.
     package let place: YAMLPlace
 
-    /// Whether nothing stands there, as after `key:`, or one of the words for it without quotes.
+    /// Whether the value is null: empty, as after `key:`, or an unquoted `~` or `null`.
     package var isNothing: Bool {
         guard case .text(let text, isQuoted: false) = content else { return false }
         return ["", "~", "null", "Null", "NULL"].contains(text)
     }
 }
 
-/// A place in a file; lines and columns count from 1.
+/// A 1-based line and column in a file.
 package struct YAMLPlace: Hashable, Sendable {
     package let line: Int
     package let column: Int
@@ -41,21 +41,21 @@ package struct YAMLPlace: Hashable, Sendable {
     }
 }
 
-/// Why a text is not read as YAML.
+/// A YAML syntax error or exceeded limit.
 package struct YAMLError: Error, Hashable, Sendable {
     package let place: YAMLPlace
-    /// As it goes on after the name of the file: `is not valid YAML: found undefined alias`.
+    /// The message, which is printed after the file name: `is not valid YAML: found undefined alias`.
     package let reason: String
 }
 
-/// What a file may cost. One that passes a bound is refused.
+/// Limits on a file. One that exceeds them is rejected.
 package struct YAMLLimits: Sendable {
-    /// Length of the file.
+    /// The maximum file size in bytes.
     package var octets = 1 << 20
-    /// Lists and maps inside each other.
+    /// The maximum nesting depth of lists and maps.
     package var depth = 64
-    /// Values in all, where one that an alias repeats counts each time: a few lines of aliases of aliases stand for
-    /// billions. A file of `octets` without aliases never has more.
+    /// The maximum number of values after expanding aliases, which stops "billion laughs" files. A file without aliases
+    /// that fits the size limit never has more.
     package var values = 1 << 20
 
     package init() {}

@@ -1,9 +1,10 @@
 import FoundationEssentials
 import Synchronization
 
-/// What the process knows of its surroundings.
+/// Information about the process and its host: environment variables, executable path, host name and resolver file.
 enum ProcessFacts {
-    /// The variables of the process, with those that a replaced program's command line stands for.
+    /// The process environment, merged with the variables that were translated from the command line of a program that
+    /// regdns emulates.
     static var environment: [String: String] {
         let (own, added) = (ProcessInfo.processInfo.environment, added.withLock { $0 })
         return added.defaults.merging(own) { $1 }.merging(added.typed) { $1 }
@@ -11,26 +12,28 @@ enum ProcessFacts {
 
     private static let added = Mutex<(defaults: [String: String], typed: [String: String])>(([:], [:]))
 
-    /// - Parameter winning: whether they count where the process has such variables.
+    /// - Parameter winning: Whether `variables` override those in the real environment.
     static func addVariables(_ variables: [String: String], winning: Bool) {
         added.withLock { added in
             if winning { added.typed.merge(variables) { $1 } } else { added.defaults.merge(variables) { $1 } }
         }
     }
 
-    /// The path of the program that runs.
+    /// The path of the running executable.
     static var binary: String {
         (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? "regdns"
     }
 
-    /// The file that names the machine's DNS servers, in resolv.conf's format. Where it names systemd-resolved alone,
-    /// the one beside it has the servers behind that: they can be asked also when resolved itself asks regdns.
+    /// Returns the path of the resolv.conf file that lists the host's upstream DNS servers.
+    ///
+    /// If `path` links to systemd-resolved's stub file, this returns the file that lists resolved's own upstreams.
+    /// Querying those directly avoids a loop when resolved forwards to regdns.
     static func resolverFile(_ path: String = "/etc/resolv.conf") -> String {
         let target = (try? FileManager.default.destinationOfSymbolicLink(atPath: path)) ?? ""
         return target.hasSuffix("run/systemd/resolve/stub-resolv.conf") ? "/run/systemd/resolve/resolv.conf" : path
     }
 
-    /// The machine's name without its domain.
+    /// The host name, or `localhost` if it is empty.
     static var hostName: String {
         let name = ProcessInfo.processInfo.hostName
         return name.isEmpty ? "localhost" : name

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Glibc
 
-/// The command line.
+/// The root command.
 struct RegdnsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "regdns",
@@ -38,7 +38,7 @@ struct RegdnsCommand: AsyncParsableCommand {
         ])
 }
 
-/// The process's entry.
+/// The entry point.
 @main
 enum Main {
     static func main() async {
@@ -54,7 +54,8 @@ enum Main {
         }
     }
 
-    /// What follows the program's name. Swift reads both from /proc, and finds nothing where that is missing.
+    /// Returns the arguments after the program name. Swift reads them from /proc, so `line` is empty if /proc is not
+    /// mounted.
     static func arguments(_ line: [String]) throws(UserError) -> [String] {
         guard !line.isEmpty else {
             throw UserError(
@@ -64,7 +65,7 @@ enum Main {
         return Array(line.dropFirst())
     }
 
-    /// Runs one command line and returns its exit status; tells errors in one line on standard error.
+    /// Runs a command line and returns its exit status. Errors are reported as one line on standard error.
     static func run(_ arguments: [String]) async -> Int32 {
         do {
             var command = try RegdnsCommand.parseAsRoot(arguments)
@@ -84,7 +85,7 @@ enum Main {
         }
     }
 
-    /// Help and version requests, and what ArgumentParser says of a command line that it cannot read.
+    /// Handles an error thrown by ArgumentParser: a help or version request, or a parse failure.
     private static func finish(_ error: any Error, _ arguments: [String]) -> Int32 {
         let text = RegdnsCommand.fullMessage(for: error)
         if RegdnsCommand.exitCode(for: error).isSuccess {
@@ -119,7 +120,7 @@ enum Main {
 }
 
 extension ParsableCommand {
-    /// The verbs that a command line begins with, and those that could follow.
+    /// Returns the subcommand names that `arguments` starts with, and the subcommands that could follow.
     fileprivate static func path(_ arguments: [String]) -> (verbs: [String], below: [String]) {
         var (verbs, next): ([String], [any ParsableCommand.Type]) = ([], configuration.allSubcommands)
         for argument in arguments {
@@ -136,16 +137,16 @@ extension CommandConfiguration {
         subcommands + groupedSubcommands.flatMap(\.subcommands)
     }
 
-    /// The names of the verbs in all groups.
+    /// The names of the subcommands in all groups.
     fileprivate var allSubcommandNames: [String] {
         allSubcommands.map { $0._commandName } + ["help"]
     }
 }
 
-/// An exit status without words, for verbs that have said everything.
+/// Lets a subcommand that has already reported its errors exit with a status and no further message.
 extension ExitStatus: Error {}
 
-/// What this build is.
+/// The version of this build.
 enum Version {
     static let number = "0.1.0"
     static let text = "regdns \(number)"

@@ -1,19 +1,19 @@
-/// The exit statuses of every verb.
+/// The exit statuses of all commands.
 enum ExitStatus: Int32, Sendable {
-    /// What was asked for is done.
+    /// The command succeeded.
     case done = 0
-    /// The server refused, or there is nothing of that name.
+    /// The server rejected the request, or the named object does not exist.
     case refused = 1
-    /// Wrong usage, or a configuration that cannot be used.
+    /// The arguments or the configuration are invalid.
     case usage = 2
-    /// The server does not answer.
+    /// The server could not be reached.
     case unreachable = 3
 }
 
-/// A failure that the user can act on, told in one line: `regdns: <what>: <why>; <what to do>`.
+/// An error that the user can act on, printed as one line: `regdns: <what>: <why>; <remedy>`.
 struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
     let status: ExitStatus
-    /// The flag, variable, file and line, name or address concerned.
+    /// The subject of the error: a flag, variable, file and line, name or address.
     let what: String
     let why: String
     /// What the user can do about it.
@@ -26,25 +26,25 @@ struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
         self.remedy = remedy
     }
 
-    /// The line, without a line break; control characters of quoted input do not reach the terminal.
+    /// The full message, without a newline. Control characters from the input are escaped.
     var description: String { "regdns: " + line }
 
-    /// The same without the program's name, for the log and for `status`.
+    /// The message without the program name, for the log and `regdns status`.
     var line: String { PlainText.oneLine("\(place); \(remedy)") }
 
-    /// What and why alone, where the text goes on.
+    /// The subject and the reason without the remedy, for use in a longer message.
     var place: String { "\(what): \(why)" }
 
-    /// The refusal of something that a later version brings.
+    /// Returns the error for a feature that is reserved for a later version.
     static func notInThisVersion(_ what: String, remedy: String) -> UserError {
         UserError(what: what, why: "is not available in this version", remedy: remedy)
     }
 }
 
 extension UserError {
-    /// A listener that cannot be had.
+    /// Returns the error for a listener that cannot be opened, with a remedy that fits the cause.
     ///
-    /// - Parameter why: what the system said, in its words or in those of the part that listens.
+    /// - Parameter why: The error message from the system or from the listener.
     static func listener(_ flag: String, _ address: String, _ why: String) -> UserError {
         func says(_ words: String...) -> Bool { words.contains { why.lowercased().contains($0) } }
         let remedy =
@@ -63,10 +63,10 @@ extension UserError {
     }
 }
 
-/// Text on its way to a terminal or a log line.
+/// Helpers for text that is written to a terminal or a log.
 enum PlainText {
-    /// The text with every control character replaced by a visible escape, so that it stays one line and cannot steer
-    /// the terminal that shows it.
+    /// Replaces every control character with a visible escape, so that the text stays on one line and cannot control
+    /// the terminal.
     static func oneLine(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: isControl) else { return text }
         var result = ""
@@ -86,12 +86,12 @@ enum PlainText {
         return result
     }
 
-    /// The text shortened to `limit` characters, for quoting input in an error.
+    /// Quotes user input for an error message, truncated to `limit` characters.
     static func quoted(_ text: String, limit: Int = 60) -> String {
         text.count <= limit ? "'\(text)'" : "'\(text.prefix(limit))…'"
     }
 
-    /// The text without the characters at both ends that are so.
+    /// Removes the leading and trailing characters for which `isLeftOut` returns true.
     static func trimmed(_ text: some StringProtocol, _ isLeftOut: (Character) -> Bool) -> String {
         String(text.drop(while: isLeftOut).reversed().drop(while: isLeftOut).reversed())
     }

@@ -2,10 +2,10 @@ import Basics
 import Testing
 
 struct BasicsTests {
-    // MARK: Octets
+    // MARK: Byte search
 
     @Test(
-        "a text is found among octets",
+        "A byte array is searched for a substring",
         arguments: [
             ("", "", true), ("a", "", true), ("", "a", false), ("aab", "ab", true), ("aab", "aab", true),
             ("aab", "aaab", false), ("aab", "ba", false), ("x\"y\":1", "\"y\":", true),
@@ -18,7 +18,7 @@ struct BasicsTests {
 
     /// The vectors of RFC 9923, appendix C.
     @Test(
-        "FNV-1a is what its authors say",
+        "FNV-1a matches the published test vectors",
         arguments: [
             ("", 0xcbf2_9ce4_8422_2325), ("a", 0xaf63_dc4c_8601_ec8c), ("foobar", 0x8594_4171_f739_67e8),
         ] as [(String, UInt64)])
@@ -29,9 +29,9 @@ struct BasicsTests {
         #expect(parts.value == hash)
     }
 
-    /// The vectors of RFC 4648, section 10, and what is almost such a text.
+    /// The vectors of RFC 4648, section 10, and malformed variants of them.
     @Test(
-        "Base 64 is read as it is written, and nothing else",
+        "Base64 round-trips and rejects malformed input",
         arguments: [
             ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="), ("fooba", "Zm9vYmE="),
             ("foobar", "Zm9vYmFy"), ("??>>", "Pz8+Pg=="), (nil, "Zg"), (nil, "Zg="), (nil, "Z==="), (nil, "===="),
@@ -42,7 +42,7 @@ struct BasicsTests {
         if let plain { #expect(Base64Text.encode(plain.utf8) == text) }
     }
 
-    @Test("Bits that belong to nothing are refused where octets must have one text")
+    @Test("Canonical Base64 decoding rejects nonzero trailing bits")
     func spareBits() {
         #expect(Base64Text.decode("Zh==".utf8) == Array("f".utf8))
         #expect(Base64Text.decode("Zh==".utf8, isOnlyForm: true) == nil)
@@ -50,7 +50,7 @@ struct BasicsTests {
         #expect(Base64Text.decode("-_8=".utf8, .url) == nil && Base64Text.decode("+/8".utf8, .url) == nil)
     }
 
-    @Test("Numbers are hashed as eight octets, lowest first")
+    @Test("Numbers are hashed as eight little-endian bytes")
     func number() {
         for bits in stride(from: 0 as UInt64, through: 64, by: 8) {
             let number: UInt64 = 0x8877_6655_4433_2211 >> bits
@@ -63,7 +63,7 @@ struct BasicsTests {
 
     /// The first numbers of Vigna's splitmix64.c.
     @Test(
-        "SplitMix64 is what its authors say",
+        "SplitMix64 matches the reference implementation",
         arguments: [
             (0, [0xe220_a839_7b1d_cdaf, 0x6e78_9e6a_a1b9_65f4, 0x06c4_5d18_8009_454f]),
             (1_234_567, [6_457_827_717_110_365_317, 3_203_168_211_198_807_973, 9_817_491_932_198_370_423]),
@@ -73,9 +73,9 @@ struct BasicsTests {
         #expect(numbers.indices.map { _ in random.next() } == numbers)
     }
 
-    // MARK: Octets as text
+    // MARK: Text encodings
 
-    @Test("Hexadecimal digits there and back")
+    @Test("Hex encoding round-trips")
     func hex() {
         let octets: [UInt8] = [0x00, 0x0f, 0x10, 0x9a, 0xbc, 0xff]
         #expect(HexText.lower(octets) == "000f109abcff")
@@ -94,7 +94,7 @@ struct BasicsTests {
 
     private struct Malformed: Error, Equatable { var place: Int }
 
-    @Test("Percent escapes there and back")
+    @Test("Percent-encoding round-trips")
     func percent() throws {
         let octets = Array(0...255 as ClosedRange<UInt8>)
         let text = PercentText.encode(octets, where: PercentText.isUnreserved)
@@ -106,13 +106,13 @@ struct BasicsTests {
     }
 
     @Test(
-        "What is no escape stands for itself, or is refused where it stands",
+        "An invalid percent escape is copied literally and its index is reported",
         arguments: [
             ("", "", nil), ("%41%4a%4A", "AJJ", nil), ("%", "%", 0), ("a%4", "a%4", 1), ("%zz%41", "%zzA", 0),
             ("%4%41", "%4A", 0), ("%%41", "%A", 0), ("+%2b", " +", nil),
         ] as [(String, String, Int?)])
     func escapes(text: String, decoded: String, malformed: Int?) {
-        // A slice that does not begin at zero.
+        // Use a slice whose start index is not zero.
         let slice = Array("%41\(text)".utf8)[3...]
         var places: [Int] = []
         let octets = PercentText.decode(slice, plusIsSpace: true) { places.append($0 - 3) }

@@ -8,7 +8,7 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// A registry on a virtual clock, and what a node's cores make of it without tasks.
+/// A registry on a virtual clock, for driving `CatalogCore` synchronously.
 struct CatalogBench {
     let clock = VirtualClock()
     let registry: Registry
@@ -23,7 +23,7 @@ struct CatalogBench {
         CatalogRules(source: "files", node: node, lease: lease)
     }
 
-    /// Writes what a core wants until it wants nothing more, one change at a time.
+    /// Applies the core's changes one at a time until there are none left.
     func settle(_ core: inout CatalogCore) throws {
         for _ in 0..<10 {
             let changes = registry.catalogChanges
@@ -49,7 +49,7 @@ struct CatalogBench {
         ) { registry.entry(namespace: $0.namespace, id: $0.id) }
     }
 
-    /// Service, id and tags of each entry, with its origin.
+    /// The namespace, service, ID, tags and origin of each entry.
     var content: [String] {
         registry.namespaces().flatMap { registry.instances(namespace: $0) }.map { Self.line($0) }.sorted()
     }

@@ -25,7 +25,7 @@ struct CatalogFileTests {
         #expect(fault?.reason == "weight: expected an integer from 0 to 65535, got 65536")
     }
 
-    /// The ids are those of Amalgam8's registry: SHA-256 over service, type and value.
+    /// IDs match Amalgam8's registry: SHA-256 over the service, type and value.
     @Test(arguments: [
         (
             #"""
@@ -107,7 +107,7 @@ struct CatalogFileTests {
         }
     }
 
-    @Test("Texts of YAML need no quotes, whatever they look like")
+    @Test("Unquoted YAML scalars are accepted as strings")
     func yamlTexts() throws {
         let text = "instances: [{service_name: 007, endpoint: {type: user, value: 80}, tags: [1.10, true, yes]}]"
         let file = try parse(text, .yaml)
@@ -144,7 +144,7 @@ struct CatalogFileTests {
         }
     }
 
-    /// The original's process ended with such an entry.
+    /// Amalgam8's registry crashed on these entries.
     @Test(arguments: [
         (#"{"service_name": "a"}"#, "skipped a because it has no endpoint.value"),
         (#"{"service_name": "a", "endpoint": null}"#, "skipped a because it has no endpoint.value"),

@@ -6,7 +6,7 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// What Registrator registered when an engine described these containers to it.
+/// Compares registrations with those that Registrator made for the same containers.
 struct ContainerTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let name: String
@@ -37,7 +37,7 @@ struct ContainerTests {
             let tags = place.flatMap { try? TagTemplate(arguments[$0]) } ?? .none
             containers = (json.member("containers")?.arrayValue ?? []).enumerated().compactMap { place, container in
                 guard case .object(let members) = container else { return nil }
-                // Ids are ones, twos and so on, which containers name that use the network of another.
+                // IDs are 111…, 222… and so on, which `container:` network modes refer to.
                 let id = String(repeating: "\(place + 1)", count: 64)
                 return Container(.object(members + [("Id", .string(id))]), tags: tags)
             }
@@ -54,7 +54,7 @@ struct ContainerTests {
             }.sorted()
         }
 
-        /// Registrator's flags as the rules have them.
+        /// The rules for this case's Registrator flags.
         var rules: ContainerRules {
             var rules = ContainerRules(hostName: hostName)
             var rest = arguments[...]
@@ -64,7 +64,7 @@ struct ContainerTests {
                 case "-explicit": rules.isExplicit = true
                 case "-ip": rules.address = rest.popFirst()
                 case "-useIpFromLabel": rules.addressLabel = rest.popFirst()
-                // They are a part of the container.
+                // The tag template was already applied to the container.
                 case "-tags": rest.removeFirst()
                 default: Issue.record("\(name): no rule for \(flag)")
                 }
@@ -79,7 +79,7 @@ struct ContainerTests {
         "\(id) \(service) \(endpoint) \(tags) " + String(decoding: metadata ?? [], as: UTF8.self)
     }
 
-    @Test("Containers become what Registrator makes of them", arguments: Case.all)
+    @Test("Containers get the same registrations as with Registrator", arguments: Case.all)
     func registrations(_ one: Case) {
         let rules = one.rules
         let lines = one.containers.flatMap { container in
@@ -94,7 +94,7 @@ struct ContainerTests {
         #expect(lines.sorted() == one.expected)
     }
 
-    @Test("All cases are there")
+    @Test("All recorded cases are loaded")
     func cases() { #expect(Case.all.count == 84) }
 
     private func container(
@@ -115,7 +115,7 @@ struct ContainerTests {
     }
 
     @Test(
-        "What is paused or ill is registered and not answered",
+        "A paused or unhealthy container is registered as out of service",
         arguments: [
             (#""Running":true"#, "UP"),
             (#""Running":true,"Paused":true"#, "OUT_OF_SERVICE"),
@@ -129,7 +129,7 @@ struct ContainerTests {
     }
 
     @Test(
-        "Who ended with an error is told from who was stopped",
+        "A container that exited with an error is distinguished from a stopped one",
         arguments: [
             (#""Running":false,"ExitCode":0"#, false), (#""Running":false,"ExitCode":1"#, true),
             (#""Running":false,"ExitCode":127"#, true), (#""Running":false,"ExitCode":137"#, false),
@@ -140,7 +140,7 @@ struct ContainerTests {
     }
 
     @Test(
-        "A digest is no part of a name",
+        "An image digest is not part of the service name",
         arguments: ["web@sha256:01", "a/web:1@sha256:01", "r:5000/a/web@sha256:01"])
     func digest(_ image: String) throws {
         #expect(read(try container(image: image)).items.map(\.service) == ["web"])
@@ -162,7 +162,7 @@ struct ContainerTests {
         #expect(items.map { $0.marked("-other")?.registration.ttl } == [expected])
     }
 
-    @Test("Owners are told what cannot work")
+    @Test("Unsupported and doubtful settings produce warnings")
     func complaints() throws {
         let check = read(try container(environment: #"["SERVICE_CHECK_SCRIPT=true"]"#))
         #expect(
@@ -177,7 +177,7 @@ struct ContainerTests {
     }
 
     @Test(
-        "Registrator's registrations are told from those of others",
+        "Registrator's stale registrations are distinguished from other registrations",
         arguments: [
             ("n:h:web:80", "web", true), ("n:h:gone:80", "gone", true), ("n:h:web:443", "web", false),
             ("n:h:web:53:udp", "old", true), ("n:g:gone:80", "gone", false), ("n:h:a:80", "a", false),
@@ -192,7 +192,7 @@ struct ContainerTests {
     }
 
     @Test(
-        "What is no container is refused",
+        "JSON that does not describe a container is rejected",
         arguments: ["{}", "[]", #"{"Id":"","Name":"/a"}"#, #"{"Id":"a","Name":3}"#])
     func others(_ text: String) throws {
         #expect(Container(try JSONValue.parse(Array(text.utf8))) == nil)

@@ -4,21 +4,21 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// What is written because of a list, and what is left alone.
+/// Which writes a listing causes.
 struct DifferenceTests {
-    /// Lists of the nodes a and b in turn (`a: s/1 t/2`), and what the registry has in the end.
+    /// Successive listings from several nodes (`a: s/1 t/2`), and the final registry content.
     static let cases: [(lists: [String], content: [String])] = [
         (["a: s/1 s/2"], ["default s/1  files@a", "default s/2  files@a"]),
         (["a: s/1 s/2", "a: s/2"], ["default s/2  files@a"]),
         (["a: s/1", "a:"], []),
         (["a: s/1:x", "a: s/1:y"], ["default s/1 y files@a"]),
-        // Another service under the same id: the entry moves.
+        // The same ID with another service name moves the entry.
         (["a: s/1", "a: t/1"], ["default t/1  files@a"]),
-        // What two nodes see is one registration, and stays until neither does.
+        // An instance that two nodes see is one registration, and stays until neither sees it.
         (["a: s/1", "b: s/1"], ["default s/1  files@b,a"]),
         (["a: s/1", "b: s/1", "a:"], ["default s/1  files@b"]),
         (["a: s/1", "b: s/1", "a:", "b:"], []),
-        // Where they have different things to say, the last change counts.
+        // If nodes disagree, the last change wins.
         (["a: s/1:x", "b: s/1:y"], ["default s/1 y files@b,a"]),
         (["a: s/1:x", "b: s/1:y", "a: s/1:z"], ["default s/1 z files@a,b"]),
         (["a: s/1:x", "b: s/1:y", "a: s/1:x t/2"], ["default s/1 y files@b,a", "default t/2  files@a"]),
@@ -42,7 +42,7 @@ struct DifferenceTests {
         #expect(bench.registry.inconsistency == nil)
     }
 
-    @Test("What a client registered under the id stays, and the list's comes when that has gone")
+    @Test("A client's registration with the same ID takes precedence until it expires")
     func takenByClients() throws {
         let bench = try CatalogBench()
         let key = bench.registry.layout.primaryKey(service: "s", id: "1")
@@ -63,7 +63,7 @@ struct DifferenceTests {
         #expect(bench.content == ["default s/1  files@a", "default s/2  files@a"])
     }
 
-    @Test("Before the first list nothing is taken away; a node that starts again finds all as it was")
+    @Test("Nothing is deleted before the first listing, and a restart rewrites nothing")
     func restart() throws {
         let bench = try CatalogBench()
         var core = CatalogCore(CatalogBench.rules("a"))
@@ -80,7 +80,7 @@ struct DifferenceTests {
         #expect(bench.registry.instances(namespace: .default).map(\.version) == versions)
     }
 
-    @Test("An entry lives as long as a node that sees it, and no longer than its lease after that")
+    @Test("An entry stays while a node renews it, and expires one lease later")
     func renewals() throws {
         let bench = try CatalogBench()
         var core = CatalogCore(CatalogBench.rules("a"))
@@ -91,14 +91,14 @@ struct DifferenceTests {
             bench.registry.expireDue()
         }
         #expect(bench.content.count == 1)
-        // Heartbeats are for those who registered by themselves.
+        // Clients cannot send heartbeats for discovered instances.
         #expect(throws: RegistryError.self) { try bench.registry.renew(namespace: .default, id: "1") }
         bench.clock.advance(milliseconds: CatalogBench.lease)
         bench.registry.expireDue()
         #expect(bench.content.isEmpty)
     }
 
-    @Test("Entries of catalogs take no room of a namespace's")
+    @Test("Discovered instances do not count towards the namespace capacity")
     func capacity() throws {
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
@@ -120,7 +120,7 @@ struct DifferenceTests {
         #expect(bench.content.count == 3)
     }
 
-    @Test("Of the nodes that follow one thing, one writes; when it goes, the next does")
+    @Test("A shared source has exactly one writer, and another node takes over when it leaves")
     func writers() {
         let nodes = (1...9).map { "node\($0)" }
         var counts: [String: Int] = [:]
@@ -131,7 +131,7 @@ struct DifferenceTests {
             for writer in writers { counts[writer, default: 0] += 1 }
             let rest = nodes.filter { !writers.contains($0) }
             #expect(rest.count { scope.isWriter($0, among: rest) } == 1)
-            // Who is not there does not change who writes of the others.
+            // Removing a node that is not the writer does not change the writer.
             let fewer = nodes.filter { writers.contains($0) || $0 != "node5" }
             #expect(fewer.filter { scope.isWriter($0, among: fewer) } == writers)
         }

@@ -5,12 +5,12 @@ import Testing
 
 @testable import Catalogs
 
-/// What is kept of other registries.
+/// Mirroring of other registries.
 struct ElsewhereTests {
-    @Test("What a registry that was started anew has forgotten stays until its services had time to come back")
+    @Test("Instances that a restarted registry has lost are retained for 90 seconds")
     func remembered() {
         var list = RememberedList<String>()
-        // Each says whether something is different now.
+        // Each call returns whether the list changed.
         var changes = [list.take(["a": "1", "b": "1"], isDoubtful: true, now: 0), list.set("b", nil)]
         changes.append(list.take([:], isDoubtful: true, now: 1_000))
         #expect(list.all.mapValues(\.thing) == ["a": "1"] && Array(list.listed).isEmpty)
@@ -50,7 +50,7 @@ struct ElsewhereTests {
         #expect(ConsulInstance(json, service: "web")?.item?.registration.ttl == 2)
     }
 
-    @Test("A part of a list says nothing of the others")
+    @Test("A partial listing does not affect other instances")
     func parts() {
         var list = RememberedList<String>()
         _ = list.take(["a": "web", "b": "db"], isDoubtful: false, now: 0)
@@ -63,7 +63,7 @@ struct ElsewhereTests {
             + #""Checks":[\#(checks)]}"#
     }
 
-    /// Answers of Consul's health API: endpoint, status, tags and weight of what is registered.
+    /// Responses of Consul's health API, and the expected endpoint, status, tags and weight.
     static let cases: [(String, String)] = [
         (answer(#","Address":"10.0.0.1","Port":80,"Tags":["a","b"]"#), "10.0.0.1:80 UP a+b 1"),
         (answer(#","Address":"","Port":80,"Tags":null"#), "10.0.0.9:80 UP  1"),
@@ -87,7 +87,7 @@ struct ElsewhereTests {
         #expect(attributes.metadata.map { String(decoding: $0, as: UTF8.self) } == #"{"regdns-mirror":"consul"}"#)
     }
 
-    @Test("What a Consul has from another registry is left out, and what is no instance")
+    @Test("Instances that Consul mirrors from another registry and malformed elements are skipped")
     func notOurs() throws {
         let mirrored = try JSONValue.parse(Array(Self.answer(#","Meta":{"regdns-mirror":"eureka"}"#).utf8))
         #expect(ConsulInstance(mirrored, service: "web") != nil)

@@ -6,9 +6,9 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// What is registered of containers that run no more, or are not well.
+/// Registrations of stopped and unhealthy containers.
 struct FailedContainerTests {
-    @Test("What has failed before the process began stays as the registry has it, and no longer than it is listed")
+    @Test("A container that failed before startup retains its entries for as long as it is listed")
     func kept() throws {
         let bench = try CatalogBench()
         var core = CatalogCore(CatalogBench.rules("a"))
@@ -39,20 +39,20 @@ struct FailedContainerTests {
         return try #require(Container(try JSONValue.parse(Array(text.utf8))))
     }
 
-    @Test("Its ids are known without its ports")
+    @Test("A stopped container's IDs are derived without published ports")
     func ids() throws {
         #expect(ContainerRules(hostName: "h").ids(of: try container()) == ["h:c1:80", "h:c1:53:udp", "own"])
     }
 
     @Test(
-        "When it ended is read from the engine",
+        "The exit time is read from FinishedAt",
         arguments: [
             (#""FinishedAt":"1970-01-01T00:00:02.5Z""#, 2_500), (#""FinishedAt":"0001-01-01T00:00:00Z""#, nil),
             ("", nil),
         ] as [(String, Int64?)])
     func end(_ state: String, _ expected: Int64?) throws { #expect(try container(state).endedAt == expected) }
 
-    @Test("What is ill is registered and not answered, and what was ill for too long is gone")
+    @Test("An unhealthy instance is out of service, and is removed after its deregistration timeout")
     func findings() throws {
         var rules = ContainerRules(hostName: "h")
         rules.isInternal = true
@@ -62,7 +62,7 @@ struct FailedContainerTests {
         #expect(items == ["h:c1:53:udp UP", "own OUT_OF_SERVICE"])
     }
 
-    @Test("Checks are what Registrator has Consul run, but for programs")
+    @Test("Checks match those that Registrator sends to Consul, except for scripts")
     func checks() throws {
         let path = TestFiles.tests.appendingPathComponent("Conformance/docker/cases.json")
         let cases = try JSONValue.parse(Array(Data(contentsOf: path))).arrayValue ?? []

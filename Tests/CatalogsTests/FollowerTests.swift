@@ -6,9 +6,9 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// A follower with a source and a time that the test moves.
+/// `CatalogFollower` with a scripted source and virtual time.
 struct FollowerTests {
-    @Test("A source is listed again after a break and on a timer; what it brought stays meanwhile")
+    @Test("A source is listed again after a failure and periodically, and its entries stay meanwhile")
     func life() async throws {
         let bench = try FollowerBench()
         try await bench.run { follower, sessions in
@@ -32,13 +32,13 @@ struct FollowerTests {
             second.tell(.all(["x": ["s/1"], "y": ["s/4"]]))
             try await bench.has(["s/1", "s/4"])
 
-            // Somebody deletes an entry that is in the list.
+            // A deleted entry that is still listed is restored.
             let entry = try #require(bench.registry.entry(namespace: .default, id: "1"))
             try bench.registry.apply([.delete(namespace: .default, key: entry.key)])
             try await bench.advance(milliseconds: 10_000)
             try await bench.has(["s/1", "s/4"])
 
-            // Nothing broke, and all is listed anew.
+            // The periodic full listing.
             try await bench.advance(milliseconds: 700_000)
             let third = try #require(await sessions.next())
             third.tell(.all(["x": ["s/1"]]))
@@ -48,7 +48,7 @@ struct FollowerTests {
         #expect(bench.content == ["s/1"])
     }
 
-    @Test("Of the nodes that follow the same, one writes; when it dies, another goes on from where it was")
+    @Test("When the writer of a shared source fails, another node takes over")
     func takeover() async throws {
         let bench = try FollowerBench()
         var rules = CatalogBench.rules("a")
@@ -61,18 +61,18 @@ struct FollowerTests {
             standby.tell(.all(["x": ["s/1", "s/2"]]))
             let other = try FollowerBench(beside: bench)
             try await other.run(rules, node: first, members) { _, sessions in
-                // Another node was there before it, which may have written later than it made its first list.
+                // Another node was already running and may have written after the first listing, so it lists again.
                 _ = try #require(await sessions.next())
                 let session = try #require(await sessions.next())
                 session.tell(.all(["x": ["s/1"]]))
                 try await bench.has(["s/1"])
             }
-            // It stays as the dead node left it until the members know.
+            // Nothing changes until the member list drops the failed node.
             #expect(bench.content == ["s/1"])
             #expect(follower.account.counters.first { $0.name == "writes" }?.value == 0)
             members.set([second])
             try await bench.advance(milliseconds: 1_000)
-            // Its list may be older than what the dead node wrote, so that it makes a new one first.
+            // Its listing may be older than the failed node's writes, so it lists again first.
             let next = try #require(await sessions.next())
             #expect(bench.content == ["s/1"])
             #expect(follower.account.isWriter)
@@ -81,7 +81,7 @@ struct FollowerTests {
         }
     }
 
-    @Test("Who has lost the source for long leaves the writing to others, and changes nothing where nobody has it")
+    @Test("A node stops advertising a source after five seconds without it")
     func partition() async throws {
         let bench = try FollowerBench()
         var rules = CatalogBench.rules("a")
@@ -89,7 +89,7 @@ struct FollowerTests {
         let members = Members(["a", "b"])
         let first = rules.scope.isWriter("a", among: ["a", "b"]) ? "a" : "b"
         try await bench.run(rules, node: first, members) { follower, sessions in
-            // There is another node at the start, which may have written meanwhile.
+            // Another node is present at startup and may have written, so the source is listed twice.
             _ = try #require(await sessions.next())
             try await bench.until { follower.account.isWriter }
             let session = try #require(await sessions.next())
@@ -210,7 +210,7 @@ struct FollowerTests {
         #expect(load.isDone == isDone)
     }
 
-    @Test("What the store refuses is told of, and keeps nothing else out")
+    @Test("An instance that the store rejects is reported and does not block others")
     func refusals() async throws {
         let bench = try FollowerBench()
         try await bench.run { follower, sessions in
@@ -230,7 +230,7 @@ struct FollowerTests {
     }
 }
 
-/// A source that says what a test says. Each call of `follow` is a session.
+/// A source that the test controls. Each call of `follow` is a session.
 private final class ScriptedSource: CatalogSource {
     struct Session: Sendable {
         let tell: @Sendable (CatalogNews<[String]>) -> Void
@@ -268,7 +268,7 @@ private struct ProbedSource: SharedCatalogSource {
     var lastListProgress: Int64? { min(clock.now, start + Self.listDuration) }
 }
 
-/// Time that stands still until a test moves it, with those who wait for it.
+/// A virtual clock with timers, which advances only when the test says so.
 private final class VirtualTime: Sendable {
     private struct State {
         var next = 0
@@ -318,13 +318,13 @@ private final class VirtualTime: Sendable {
     }
 }
 
-/// The nodes that are there.
+/// A fake cluster member list.
 private final class Members: Sendable {
     private let state: Mutex<(names: [String], hasSource: Bool?)>
 
     init(_ names: [String]) { state = Mutex((names, nil)) }
 
-    /// What the follower said last of itself.
+    /// What the follower last reported about its own source.
     var hasSource: Bool? { state.withLock { $0.hasSource } }
 
     func ask(_ hasSource: Bool) -> [String] {
@@ -342,7 +342,7 @@ private struct FollowerBench {
     let time: VirtualTime
     private let source = ScriptedSource()
 
-    /// One more node with the same store.
+    /// Creates another node that shares the registry and clock.
     init(beside other: FollowerBench) throws {
         registry = other.registry
         time = other.time
@@ -354,7 +354,7 @@ private struct FollowerBench {
         time = VirtualTime(bench.clock)
     }
 
-    /// Runs a follower as long as the body does.
+    /// Runs a follower for the duration of `body`.
     func run(
         _ rules: CatalogRules = CatalogBench.rules("a"), node: String = "a",
         _ members: Members = Members(["a"]), probed: Bool = false,
@@ -387,8 +387,7 @@ private struct FollowerBench {
         registry.instances(namespace: .default).compactMap(\.instance).map { "\($0.service)/\($0.id)" }.sorted()
     }
 
-    /// Lets time pass when all that the follower waits for is waited for: its next look at the registry, and either the
-    /// next list or the next try.
+    /// Advances time once both of the follower's timers are set: the next comparison, and the next listing or retry.
     func advance(milliseconds: Int64) async throws {
         try await until { time.sleepers == 2 }
         time.advance(milliseconds: milliseconds)

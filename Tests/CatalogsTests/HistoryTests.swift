@@ -4,9 +4,9 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// Random lists, events, breaks, restarts and meddling of others, on three nodes with one registry.
+/// Random listings, events, failures, restarts and external deletes on three nodes that share a registry.
 struct HistoryTests {
-    @Test("In the end each node's entries are its last list, and nobody else's are touched")
+    @Test("Each node's entries converge to its last listing without affecting other nodes' entries")
     func randomHistories() throws {
         var random = SeededRandom(test: "catalogs")
         for _ in 0..<60 * SeededRandom.effort { try history(&random) }
@@ -35,7 +35,7 @@ struct HistoryTests {
             case 4: _ = core.lose(CatalogFault("is away"), now: now, random: &random)
             case 5: core = CatalogCore(core.rules)
             case 6:
-                // Somebody deletes an entry.
+                // A client deletes an entry.
                 let entries = bench.registry.instances(namespace: .default)
                 guard !entries.isEmpty else { continue }
                 let entry = entries[random.below(entries.count)]
@@ -59,7 +59,7 @@ struct HistoryTests {
         _ bench: CatalogBench, _ nodes: [String], _ cores: inout [String: CatalogCore],
         _ lists: [String: [String: CatalogReading]], _ seed: UInt64
     ) throws {
-        // All connect again, and have the time to hear of each other.
+        // All nodes reconnect and get enough rounds to converge.
         for _ in 0..<3 {
             for node in nodes {
                 var core = try #require(cores[node])

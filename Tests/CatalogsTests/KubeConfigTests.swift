@@ -4,7 +4,7 @@ import Testing
 
 struct KubeConfigTests {
     @Test(
-        "A kubeconfig says what is wrong with it, and where",
+        "An invalid kubeconfig is rejected with a reason and location",
         arguments: [
             ("{}", nil, "current-context is not set"),
             ("current-context: c", nil, "context c is not defined"),

@@ -6,7 +6,7 @@ import Testing
 @testable import RegistryStore
 
 struct KubernetesTests {
-    @Test("A recorded cluster becomes the instances that were agreed on")
+    @Test("A recorded cluster produces the expected instances")
     func lists() throws {
         let expected = try RecordedCluster.json("expected")
         var picture = try RecordedCluster.picture("list-endpoints", KubernetesRules())
@@ -17,7 +17,7 @@ struct KubernetesTests {
     }
 
     @Test(
-        "Each line of a recorded watch changes what was agreed on", arguments: [KubernetesRules.Tags.merged, .version])
+        "Each event of a recorded watch produces the expected changes", arguments: [KubernetesRules.Tags.merged, .version])
     func watch(_ tags: KubernetesRules.Tags) throws {
         let rules = KubernetesRules(tags: tags)
         var picture = try RecordedCluster.picture("list-endpoints", rules)
@@ -33,7 +33,7 @@ struct KubernetesTests {
             }
             let after = Set(lines(known.values))
             var added = lines(expected.member("added"))
-            // The only one whose labels say something else than its controller's name.
+            // The only pod whose version label differs from its controller's name.
             if tags == .version { added = added.map { $0.replacing("1.4.2", with: "7d4f") } }
             #expect(after.subtracting(before).sorted() == added)
             let removed = (expected.member("removed")?.arrayValue ?? []).compactMap(\.stringValue)
@@ -41,7 +41,7 @@ struct KubernetesTests {
         }
     }
 
-    @Test("EndpointSlices say the same, and more than Endpoints can")
+    @Test("EndpointSlices produce instances too, including IPv6 ones")
     func slices() throws {
         var picture = try RecordedCluster.picture("list-slices", KubernetesRules())
         let (one, two) = ("0a739cad-156b-4346-94fd-41afc0bf9291", "01648d49-d40b-45e0-9177-2429344c2fbb")
@@ -56,7 +56,7 @@ struct KubernetesTests {
             ])
     }
 
-    @Test("Pages in pieces of any size are read alike", arguments: [1, 2, 3, 7, 100])
+    @Test("List pages are parsed the same in chunks of any size", arguments: [1, 2, 3, 7, 100])
     func pieces(_ size: Int) throws {
         let rules = KubernetesRules()
         var list = ClusterList(.endpoints, rules)
@@ -77,7 +77,7 @@ struct KubernetesTests {
     }
 
     @Test(
-        "What is no list of Kubernetes is refused and does not trap",
+        "A malformed list is rejected without trapping",
         arguments: ["", "{", "]", "{}", "[[]]", "{\"items\":[{]}", "{\"items\":[{\"metadata\":}]}", "}}}", "nonsense"])
     func broken(_ text: String) {
         var list = ClusterList(.endpoints, KubernetesRules())
@@ -87,7 +87,7 @@ struct KubernetesTests {
         }
     }
 
-    @Test("Servers say what they refuse, and which versions they have")
+    @Test("Error messages, API versions and expired resource versions are parsed")
     func answers() throws {
         #expect(ClusterAnswer.versions(ofGroup: try RecordedCluster.body("groups-discovery")) == ["v1beta1"])
         let refusal = ClusterAnswer.message(try RecordedCluster.body("refused-no-role"))
@@ -109,7 +109,7 @@ struct KubernetesTests {
     }
 
     @Test(
-        "What a port speaks",
+        "The endpoint type follows from a port's protocol, name and appProtocol",
         arguments: [
             ("TCP", "", "", "tcp"), ("TCP", "HTTPS", "", "https"), ("TCP", "Http", "", "http"),
             ("TCP", "http-admin", "", "tcp"), ("TCP", "web", "http", "http"), ("TCP", "http", "redis", "tcp"),
@@ -123,7 +123,7 @@ struct KubernetesTests {
         #expect(reading.complaints.isEmpty == (expected != nil))
     }
 
-    @Test("Addresses that are not ready are left out, unless their service wants them")
+    @Test("Not-ready addresses are skipped unless the service publishes them")
     func readiness() {
         let port = EndpointPort(number: 80, transport: "TCP")
         let endpoints = [Endpoint(address: "10.0.0.1"), Endpoint(address: "10.0.0.2", isReady: false)]
@@ -132,7 +132,7 @@ struct KubernetesTests {
         #expect(read([group], showsAll: true).items.map(\.id) == ["10.0.0.1-80", "10.0.0.2-80"])
     }
 
-    @Test("One endpoint in several objects is one, and those that would have one id have several")
+    @Test("Duplicate endpoints are merged, and colliding IDs get suffixes")
     func identity() {
         let http = EndpointPort(name: "http", number: 80, transport: "TCP")
         let ports = [
@@ -157,7 +157,7 @@ struct KubernetesTests {
             ])
     }
 
-    @Test("Services with the same pods have registrations of their own")
+    @Test("Services that select the same pods get separate registrations")
     func sharedPods() throws {
         let bench = try CatalogBench()
         var core = CatalogCore(CatalogBench.rules("a"))
@@ -179,7 +179,7 @@ struct KubernetesTests {
     // MARK: Pods
 
     @Test(
-        "The version stands in a label, or in the name of the controller",
+        "The version tag comes from a label or from the controller's name",
         arguments: [
             ("web-v1-66b6c48dd5-abc12", ["pod-template-hash": "66b6c48dd5"], "v1", "v1"),
             ("web-v1-66b6c48dd5-abc12", [:], "66b6c48dd5", "66b6c48dd5"),
@@ -198,7 +198,7 @@ struct KubernetesTests {
     }
 
     @Test(
-        "Of a pod that nobody may read the name is enough",
+        "The version tag of an unknown pod is derived from its name",
         arguments: [
             ("web-v1-66b6c48dd5-abc12", "v1"), ("web-v1-abc12", "v1"), ("web-20240101-abc12", "20240101"),
             ("web-7d4f-x", "7d4f"),
@@ -217,7 +217,7 @@ struct KubernetesTests {
     }
 
     @Test(
-        "Annotations for people are metadata, those of programs by their beginnings",
+        "Annotations become metadata if they have no domain or match a configured prefix",
         arguments: [
             (KubernetesRules.Tags.merged, [], #"{"team":"green"}"#),
             (.merged, ["prometheus.io/"], #"{"prometheus.io/port":"1","team":"green"}"#),
@@ -232,7 +232,7 @@ struct KubernetesTests {
 
     // MARK: Changes
 
-    @Test("Changes of pods and services concern those services alone that they change")
+    @Test("A pod or service change reports only the services that it affects")
     func changes() throws {
         let rules = KubernetesRules()
         var picture = try RecordedCluster.picture("list-endpoints", rules)
@@ -260,7 +260,7 @@ struct KubernetesTests {
 }
 
 extension [String: CatalogReading] {
-    /// Takes a change as a follower does.
+    /// Applies a change as `CatalogFollower` does.
     fileprivate mutating func take(_ picture: inout ClusterPicture, _ object: ClusterPicture.Object, isGone: Bool) {
         for (id, reading) in picture.readNews(picture.take(.endpoints, object, isGone: isGone)) { self[id] = reading }
     }

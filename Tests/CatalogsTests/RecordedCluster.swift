@@ -6,14 +6,14 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// Answers of a real API server of Kubernetes (Tests/Conformance/kubernetes), and what follows from them.
+/// Recorded responses of a real Kubernetes API server (Tests/Conformance/kubernetes).
 enum RecordedCluster {
     static func json(_ name: String) throws -> JSONValue {
         let path = TestFiles.tests.appendingPathComponent("Conformance/kubernetes/\(name).json")
         return try JSONValue.parse(Array(Data(contentsOf: path)))
     }
 
-    /// The text of an answer.
+    /// Returns a recorded response body.
     static func body(_ name: String) throws -> [UInt8] {
         try #require(try json("recorded/\(name)").member("body")).serialized()
     }
@@ -36,7 +36,7 @@ enum RecordedCluster {
         return list.objects
     }
 
-    /// The cluster as the lists have it.
+    /// Returns a cache filled from the recorded lists.
     static func picture(_ endpoints: String, _ rules: KubernetesRules) throws -> ClusterPicture {
         var picture = ClusterPicture(rules)
         picture.replace(.endpoints, in: nil, by: try objects(endpoints, .endpoints, rules))
@@ -46,7 +46,7 @@ enum RecordedCluster {
     }
 }
 
-/// Registrations in words: id, service, namespace of Kubernetes, endpoint, type, tags.
+/// Formats registrations as lines: ID, service, Kubernetes namespace, endpoint, type and tags.
 func lines(_ readings: some Sequence<CatalogReading>) -> [String] {
     readings.flatMap(\.items).compactMap { item in
         guard let instance = item.registration.instance, let extra = instance.extra else { return nil }
@@ -56,7 +56,7 @@ func lines(_ readings: some Sequence<CatalogReading>) -> [String] {
     }.sorted()
 }
 
-/// The same of what is expected.
+/// Formats expected instances in the same way.
 func lines(_ instances: JSONValue?) -> [String] {
     (instances?.arrayValue ?? []).map { one in
         func text(_ name: String) -> String { one.member(name)?.stringValue ?? "?" }

@@ -6,9 +6,9 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-/// Datagrams, and the services that they become.
+/// Parsing of SSDP datagrams and their registrations.
 struct SSDPTests {
-    /// A script: what RackHD's program made of datagrams, or should have.
+    /// A sequence of datagrams and the services that RackHD registered for it, or should have.
     struct Case: Sendable, CustomTestStringConvertible {
         let name: String
         let names: SSDPNames
@@ -39,7 +39,7 @@ struct SSDPTests {
         }
     }
 
-    @Test("The scripts have their services", arguments: Case.all)
+    @Test("Each conformance case produces its expected services", arguments: Case.all)
     func script(_ script: Case) {
         var devices = SSDPDevices()
         _ = devices.use(script.names)
@@ -48,13 +48,13 @@ struct SSDPTests {
         #expect(Self.lines(devices) == script.expected)
     }
 
-    @Test("All of them are here")
+    @Test("All conformance cases are loaded")
     func count() { #expect(Case.all.count == 22) }
 
     // MARK: Messages
 
     @Test(
-        "Devices write their messages in many ways",
+        "Variations in message syntax are accepted, and invalid messages are rejected",
         arguments: [
             ("NOTIFY * HTTP/1.1\r\nNT:u\r\nNTS:ssdp:alive\r\nUSN:uuid:a::u\r\n\r\n", "a u 1800"),
             ("notify * http/1.0\nNT: u\nNTS: SSDP:ALIVE\nUSN: uuid:a\nCACHE-CONTROL: x, Max-Age=\"7\"\n", "a u 7"),
@@ -83,7 +83,7 @@ struct SSDPTests {
         #expect(read == expected)
     }
 
-    @Test("What is too long is nobody's")
+    @Test("Oversized IDs, URNs and datagrams are rejected")
     func lengths() {
         let long = String(repeating: "x", count: 256)
         for (device, urn) in [(long, "u"), ("a", long), ("a", "u\r\nX: " + String(repeating: "x", count: 8_192))] {
@@ -93,7 +93,7 @@ struct SSDPTests {
         }
     }
 
-    @Test("Random octets do no harm")
+    @Test("Randomly corrupted datagrams do not crash")
     func noise() {
         var random = SeededRandom(test: "SSDP noise")
         var devices = Self.devices()
@@ -111,7 +111,7 @@ struct SSDPTests {
     // MARK: Addresses
 
     @Test(
-        "An address comes from the URL",
+        "The endpoint comes from the LOCATION URL",
         arguments: [
             ("http://10.0.0.1:8080/x", "10.0.0.1:8080"), ("https://10.0.0.1/", "10.0.0.1:443"),
             ("http://[2001:db8::1]:80/", "[2001:db8::1]:80"), ("http://[fe80::1%25eth0]:81/d.xml", "[fe80::1]:81"),
@@ -124,7 +124,7 @@ struct SSDPTests {
         #expect(reading.complaints.count == (expected == nil ? 1 : 0))
     }
 
-    @Test("A device that is heard at several ports has one address, and goes with the last")
+    @Test("A device heard on several ports has one address and is removed with the last port")
     func ports() {
         var devices = Self.devices()
         func hear(_ location: String, _ port: Int, byebye: Bool = false, maxAge: Int = 60) {
@@ -148,7 +148,7 @@ struct SSDPTests {
 
     // MARK: Time
 
-    @Test("Nobody is missed at a port that is closed, and then there is time to search")
+    @Test("Announcements do not expire while their port is closed or during the following search")
     func closed() {
         var devices = Self.devices()
         _ = devices.take(Array(Self.notice("a", "u", "http://10.0.0.1:1/").utf8), at: 0, now: 0)
@@ -161,7 +161,7 @@ struct SSDPTests {
         #expect(Self.lines(devices).isEmpty)
     }
 
-    @Test("A farewell from before a restart is late")
+    @Test("A byebye from before a reboot is ignored")
     func bootIDs() {
         var devices = Self.devices()
         func hear(_ kind: String, _ ids: String) -> Bool {
@@ -178,7 +178,7 @@ struct SSDPTests {
         #expect(hear("byebye", "BOOTID.UPNP.ORG: 1\r\n"))
     }
 
-    @Test("What has no room is counted, until others go")
+    @Test("Announcements over the limit are dropped and counted until there is room")
     func bound() {
         var devices = SSDPDevices(countMax: 2)
         _ = devices.use(Self.devices().names)
@@ -196,7 +196,7 @@ struct SSDPTests {
     // MARK: The list of URNs
 
     @Test(
-        "A list is refused with its reason",
+        "An invalid URN list is rejected with a reason",
         arguments: [
             ("{", "is not valid JSON (at 1:2"), ("{}", "is missing \"ssdp\""),
             (#"{"ssdp":{"tags":{"A":"u"}}}"#, "does not have a list of URNs"),
@@ -214,7 +214,7 @@ struct SSDPTests {
         }
     }
 
-    @Test("A list is written as it is read; what leaves it is forgotten")
+    @Test("A URN list round-trips through JSON, and removing a URN drops its services")
     func list() throws {
         let text = #"{"ssdp":{"tags":{"A":["u","urn:a:b:c"],"B":["v"]}}}"#
         var names = try SSDPNames(parsing: Array(text.utf8))

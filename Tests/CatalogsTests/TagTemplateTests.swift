@@ -4,7 +4,7 @@ import Testing
 @testable import Catalogs
 @testable import RegistryStore
 
-@Suite("Templates of tags")
+@Suite("Tag templates")
 struct TagTemplateTests {
     private static let description = """
         {"Id":"e20f9c1a76565d62ae24","Name":"/web","RestartCount":3,
@@ -18,7 +18,7 @@ struct TagTemplateTests {
     }
 
     @Test(
-        "They give what Go's do",
+        "Templates produce the same output as in Go",
         arguments: [
             ("", ""), ("a,b", "a,b"), ("{a}", "{a}"),
             ("{{.Name}}", "/web"), ("{{ .ID }}", "e20f9c1a76565d62ae24"), ("x-{{.Config.Hostname}},y", "x-box,y"),
@@ -45,7 +45,7 @@ struct TagTemplateTests {
     func known(_ template: String, _ expected: String) throws { #expect(try text(template) == expected) }
 
     @Test(
-        "What is not covered is refused as they are read",
+        "Unsupported syntax is rejected when the template is parsed",
         arguments: [
             ("{{", "has an unclosed {{"), ("{{.Name", "has an unclosed {{"), ("{{}}", "has 0 values where"),
             ("{{if .Name}}a{{end}}", "uses the unknown function if (supported: strSlice"),
@@ -65,7 +65,7 @@ struct TagTemplateTests {
     }
 
     @Test(
-        "What a container does not have is told of",
+        "Missing fields and invalid arguments are reported",
         arguments: [
             ("{{.Foo}}", "refers to the unknown field .Foo"),
             ("{{.Config.Foo.Bar}}", "refers to the unknown field .Config.Foo"),

@@ -9,7 +9,7 @@ import Testing
 
 @Suite("Active checks", .timeLimit(.minutes(1)))
 struct ActiveCheckTests {
-    @Test("A service is asked until it answers, and is in the DNS as long as it does")
+    @Test("A service resolves only while its probes pass")
     func rounds() async throws {
         let bench = try ConsulBench()
         try await bench.register(
@@ -37,7 +37,7 @@ struct ActiveCheckTests {
         try await bench.until { bench.door.checkCount == 0 }
     }
 
-    @Test("All services are looked through only when there is something new to ask")
+    @Test("Active checks are reloaded only when a service with active checks changes")
     func looks() async throws {
         let bench = try ConsulBench()
         #expect(bench.door.index.takeNewQuestions())
@@ -50,7 +50,7 @@ struct ActiveCheckTests {
         #expect(bench.door.index.takeNewQuestions())
     }
 
-    /// The service is at 10.1.0.1, or at the address that the third value names.
+    /// Check targets for a service at 10.1.0.1, whether the client is local, and whether the check is accepted.
     private static let targets: [(String, isFromHere: Bool, isTaken: Bool)] = [
         (#""HTTP":"http://10.1.0.1:80/""#, false, true), (#""HTTP":"https://10.1.0.1/x""#, false, true),
         (#""TCP":"10.1.0.1:80""#, false, true), (#""GRPC":"10.1.0.1:80/my.Service""#, false, true),
@@ -64,7 +64,7 @@ struct ActiveCheckTests {
         (#""HTTP":"http://10.1.0.1/","TLSSkipVerify":true"#, true, false),
     ]
 
-    @Test("A service is asked at its own address alone", arguments: targets)
+    @Test("A check may target only the service's own address, or loopback for a local client", arguments: targets)
     func places(target: String, isFromHere: Bool, isTaken: Bool) async throws {
         let bench = try ConsulBench()
         let body = #"{"Name":"web","Address":"10.1.0.1","Check":{"Interval":"10s",\#(target)}}"#
@@ -74,7 +74,7 @@ struct ActiveCheckTests {
         #expect(bench.registry.instances(namespace: .default).isEmpty != isTaken)
     }
 
-    @Test("An IPv4 address is asked without brackets")
+    @Test("Brackets around an IPv4 address are removed")
     func brackets() throws {
         let body = Array(#"{"Name":"c","Interval":"10s","HTTP":"http://[10.1.0.1]:80/health?a=[b]"}"#.utf8)
         let question = try #require(
@@ -85,8 +85,8 @@ struct ActiveCheckTests {
 
     private struct ExpectationFailure: Error {}
 
-    /// Where clouds tell machines their secrets, among others.
-    @Test("Nobody is asked at link-local addresses", arguments: ["169.254.9.9", "[fe80::9]"])
+    /// Cloud metadata services use link-local addresses.
+    @Test("Link-local targets are rejected", arguments: ["169.254.9.9", "[fe80::9]"])
     func linkLocal(address: String) throws {
         let body = Array(#"{"Name":"c","Interval":"10s","TCP":"\#(address):80"}"#.utf8)
         let check = try Check(ServiceRecord.members(of: body), id: nil, name: nil, isOfAgent: true)

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Catalog and keys", .timeLimit(.minutes(1)))
 struct CatalogTests {
-    @Test("What Consul's clients registered comes back whole, and other doors see an instance")
+    @Test("A Consul registration round-trips and is visible in the HTTP API")
     func whole() async throws {
         let bench = try ConsulBench()
         try await bench.register(
@@ -30,7 +30,7 @@ struct CatalogTests {
         #expect(instances?.at("0 id")?.stringValue == "n1:a:1")
     }
 
-    @Test("Instances of other doors are services on the node of their host, with their status")
+    @Test("Instances from other APIs appear on a node named after their host, with their status")
     func others() async throws {
         let bench = try ConsulBench()
         let body = #"{"service_name":"db","endpoint":{"type":"tcp","value":"10.2.0.1:5432"},"status":"STARTING"}"#
@@ -46,7 +46,7 @@ struct CatalogTests {
         #expect(try await bench.json("/v1/catalog/node/10.2.0.1").at("Node Address")?.stringValue == "10.2.0.1")
     }
 
-    @Test("Services and nodes are found whatever the letter case, and listed as they were registered")
+    @Test("Service and node lookups ignore case, and lists preserve it")
     func letterCase() async throws {
         let bench = try ConsulBench()
         try await bench.register(#"{"Name":"Web","ID":"1"}"#)
@@ -69,7 +69,7 @@ struct CatalogTests {
         #expect(exact.status == .notFound, "other doors tell names apart")
     }
 
-    @Test("Each node has an id, by which some clients tell equal services apart")
+    @Test("Every node has a distinct ID")
     func nodeIDs() async throws {
         let bench = try ConsulBench()
         for (node, id) in [("a", ""), ("b", ""), ("c", "own")] {
@@ -85,7 +85,7 @@ struct CatalogTests {
     }
 
     @Test(
-        "What is near comes first, and what nothing is known of last",
+        "The near parameter sorts by distance, with unknown nodes last",
         arguments: [
             ("", "a far mid n1"), ("_agent", "n1 mid far a"), ("N1", "n1 mid far a"), ("mid", "mid a far n1"),
             ("none", "a far mid n1"),
@@ -106,7 +106,7 @@ struct CatalogTests {
         }
     }
 
-    @Test("A device that SSDP has found is a node, and its service has the name for its id")
+    @Test("An SSDP device is a node, and its service's ID is the service name")
     func devices() async throws {
         let bench = try ConsulBench()
         let (name, id) = ("RackHD-service:api:2.0", NodeServiceID(node: "11:22-33", id: "RackHD-service:api:2.0").text)
@@ -137,7 +137,7 @@ struct CatalogTests {
         #expect(try await bench.json("/v1/agent/services") == .object([]))
     }
 
-    @Test("A critical node takes what runs on it out of the DNS")
+    @Test("A critical node check removes the node's services from the DNS")
     func nodeChecks() async throws {
         let bench = try ConsulBench()
         try await bench.register(#"{"Name":"web"}"#)
@@ -154,7 +154,7 @@ struct CatalogTests {
     }
 
     @Test(
-        "Filters say which services are meant",
+        "Filter expressions select instances, and invalid ones return 400",
         arguments: [
             (#"Service.Meta.v == "2""#, 1), (#"Service.Meta["v"] == 1"#, 1), (#""a" in Service.Tags"#, 1),
             (#"a not in Service.Tags and Service.Port != 3"#, 1),
@@ -173,7 +173,7 @@ struct CatalogTests {
         if let count { #expect(try JSONValue.parse(answer.bytes).count == count) }
     }
 
-    @Test("Tokens say whose services a request sees, in all three places")
+    @Test("A token in X-Consul-Token, Authorization or the query selects the namespace")
     func tokens() async throws {
         let bench = try ConsulBench(authenticator: TrustingAuthenticator(), looksAtTokens: true)
         let token = FieldName("X-Consul-Token")
@@ -190,7 +190,7 @@ struct CatalogTests {
         #expect(refused.text.hasPrefix("Permission denied"))
     }
 
-    @Test("A key is one for etcd's clients, too, and of those who compare one wins")
+    @Test("KV values are stored as etcd keys, and only one check-and-set wins")
     func keys() async throws {
         let bench = try ConsulBench()
         try await bench.put("/v1/kv/a/b%20c?flags=7", "1")
@@ -207,7 +207,7 @@ struct CatalogTests {
         #expect(bench.registry.range(namespace: Namespace("default", .consul), lower: [], upper: nil).totalCount == 0)
     }
 
-    @Test("A session that ends lets go of its keys", arguments: ["release", "delete"])
+    @Test("An expired session releases or deletes its keys", arguments: ["release", "delete"])
     func sessions(behavior: String) async throws {
         let bench = try ConsulBench()
         try await bench.following {

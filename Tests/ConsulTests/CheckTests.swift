@@ -10,7 +10,7 @@ import Testing
 struct CheckTests {
     private static let service = #"{"ID":"w1","Name":"web","Address":"10.1.0.1","Port":80,"Check":{"TTL":"10s"}}"#
 
-    @Test("A check with a TTL is passing while heartbeats come, and decides whether the DNS answers")
+    @Test("A TTL check passes while heartbeats arrive and controls whether the service resolves")
     func heartbeats() async throws {
         let bench = try ConsulBench()
         try await bench.following {
@@ -38,7 +38,7 @@ struct CheckTests {
         }
     }
 
-    @Test("A service goes when its check was critical for as long as it may be, and not before")
+    @Test("A service is deregistered only after DeregisterCriticalServiceAfter has passed")
     func reaping() async throws {
         let bench = try ConsulBench()
         try await bench.register(
@@ -58,7 +58,7 @@ struct CheckTests {
         #expect(!step(20))
     }
 
-    @Test("Who registers again keeps what the check has said, and wakes nobody")
+    @Test("Registering again preserves the check status and publishes no change")
     func again() async throws {
         let bench = try ConsulBench()
         try await bench.register(Self.service)
@@ -80,7 +80,7 @@ struct CheckTests {
     }
 
     @Test(
-        "A store that holds services alone takes them, and who wants more is told what to do",
+        "A store that holds only services accepts them, and explains why other writes fail",
         arguments: [
             ("/v1/agent/service/register", #"{"Name":"web","Address":"10.1.0.1"}"#, true),
             (
@@ -108,7 +108,7 @@ struct CheckTests {
         #expect(answer.text.contains("HTTP, TCP or GRPC check") != isTaken)
     }
 
-    @Test("An agent says how its services are: one by its id, all of a name as a list")
+    @Test("Agent health is reported for one service by ID and for a list by name")
     func health() async throws {
         let bench = try ConsulBench()
         for (id, status) in [("a", "passing"), ("b", "warning")] {
@@ -134,7 +134,7 @@ struct CheckTests {
         }
     }
 
-    @Test("Heartbeats that a crash has lost begin anew")
+    @Test("Heartbeat entries lost in a crash are recreated")
     func crash() async throws {
         let bench = try ConsulBench()
         try await bench.register(Self.service)
@@ -154,7 +154,7 @@ struct CheckTests {
     }
 
     @Test(
-        "What is no check is refused by name",
+        "An invalid check is rejected with a reason",
         arguments: [
             (#"{"TTL":"1s"}"#, "Missing check name"), (#"{"Name":"c"}"#, "expected one of TTL"),
             (#"{"Name":"c","Args":["rm"]}"#, "Args"), (#"{"Name":"c","script":"x","interval":"1s"}"#, "Script"),

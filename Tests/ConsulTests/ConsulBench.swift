@@ -9,7 +9,7 @@ import Testing
 @testable import Consul
 @testable import HTTPServer
 
-/// A store on a virtual clock with Consul's door and the admin API before it, called without sockets.
+/// A store on a virtual clock with the Consul API and the HTTP API, called without sockets.
 struct ConsulBench {
     let clock = VirtualClock()
     let registry: Registry
@@ -53,7 +53,7 @@ struct ConsulBench {
                 origin: .init(peer: peer)))
     }
 
-    /// Sends something that has to be taken.
+    /// Sends a PUT request that must succeed.
     func put(_ target: String, _ body: String? = nil) async throws {
         let answer = await ask(.put, target, body)
         try #require(answer.status == .ok, "\(target): \(answer.text)")
@@ -71,14 +71,14 @@ struct ConsulBench {
         try #require(await ask(.get, target).headers[.consulIndex].flatMap { Int64($0) })
     }
 
-    /// Runs what looks after checks and waiting clients while `body` does something.
+    /// Runs the background task for checks and blocking queries for the duration of `body`.
     func following<Value: Sendable>(_ body: @Sendable () async throws -> Value) async throws -> Value {
         let task = Task { await door.follow { Issue.record("\($0)") } }
         defer { task.cancel() }
         return try await body()
     }
 
-    /// Returns when something has become true; the test's time limit ends a wait for what never does.
+    /// Waits until a condition is true. The test's time limit applies if it never is.
     func until(_ isTrue: () async throws -> Bool) async throws {
         while try await !isTrue() { await Task.yield() }
     }
@@ -89,7 +89,7 @@ extension HTTPAnswer {
 }
 
 extension JSONValue {
-    /// The value at names and numbers parted by blanks.
+    /// Returns the value at a space-separated path of field names and indexes.
     func at(_ path: String) -> JSONValue? {
         path.split(separator: " ").reduce(self as JSONValue?) { value, part in
             guard let index = Int(part), let elements = value?.arrayValue else { return value?.member(String(part)) }

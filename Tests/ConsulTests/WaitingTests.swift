@@ -7,10 +7,10 @@ import Testing
 @testable import Consul
 @testable import HTTPServer
 
-/// Clients that wait for a change hear of it once, and of nothing else.
-@Suite("Waiting for changes", .timeLimit(.minutes(1)))
+/// A blocking query returns once for a relevant change, and never for unrelated ones.
+@Suite("Blocking queries", .timeLimit(.minutes(1)))
 struct WaitingTests {
-    @Test("Answers that are kept for others have a bound, however short they are")
+    @Test("The shared response cache is limited even for empty responses")
     func sharedAnswers() {
         var shared = SharedAnswers()
         for question in 0..<100_000 as Range<UInt64> {
@@ -22,7 +22,7 @@ struct WaitingTests {
 
     struct Case: Sendable, CustomTestStringConvertible {
         let target: String
-        /// Changes that it has nothing to do with, and the one that it waits for.
+        /// Unrelated changes. `change` is the one that must wake the query.
         let others: [Step]
         let change: Step
         var testDescription: String { target }
@@ -73,7 +73,7 @@ struct WaitingTests {
             change: .put("/v1/agent/check/warn/service:web")),
     ]
 
-    @Test("Each wakes for its change and for no other", arguments: cases)
+    @Test("A blocking query returns only for a change that affects it", arguments: cases)
     func wakes(case: Case) async throws {
         let bench = try ConsulBench()
         try await bench.following {
@@ -88,7 +88,7 @@ struct WaitingTests {
                 _ = await bench.ask(step.method, step.target, step.body)
                 bench.door.index.follow()
             }
-            // Whoever woke has looked and waits again.
+            // A query that woke has been evaluated and blocks again.
             try await bench.until { bench.door.counts.waiting == 1 || isAnswered.load(ordering: .relaxed) }
             let wokeEarly = isAnswered.load(ordering: .relaxed)
             #expect(!wokeEarly, "it woke for something else")
@@ -104,7 +104,7 @@ struct WaitingTests {
     }
 
     @Test(
-        "An answer keeps its number as long as it stays the same",
+        "The index changes only when the response does",
         arguments: [
             ("/v1/health/service/web?passing", "/v1/agent/check/fail/service:bad", true),
             ("/v1/health/service/web", "/v1/agent/check/fail/service:bad", false),
@@ -124,7 +124,7 @@ struct WaitingTests {
         #expect((next == index) == isSame)
     }
 
-    @Test("Nodes wake those whose services run there, and nobody else")
+    @Test("A node change affects only queries for services on that node")
     func nodes() async throws {
         let bench = try ConsulBench()
         func register(_ node: String, _ address: String) async throws {
@@ -145,13 +145,13 @@ struct WaitingTests {
         #expect(bench.door.index.revision(of: topics) > before)
     }
 
-    /// What an answer shows, and how often somebody looked.
+    /// A response value and the number of times it was read.
     private final class Source: Sendable {
         let looks = Atomic(0)
         let value = Atomic(1)
     }
 
-    @Test("An answer that many wait for is not made for each of them")
+    @Test("Identical blocking queries share a response")
     func shared() async throws {
         let bench = try ConsulBench(waitingMax: 200)
         let index = bench.door.index
@@ -178,7 +178,7 @@ struct WaitingTests {
         #expect((1..<200).contains(source.looks.load(ordering: .relaxed)))
     }
 
-    @Test("Who is one too many to wait is refused, and news are answered all the same")
+    @Test("A blocking query over the limit gets 429, while one with another index still succeeds")
     func tooMany() async throws {
         let bench = try ConsulBench(waitingMax: 1)
         let index = try await bench.index("/v1/catalog/services")
@@ -192,7 +192,7 @@ struct WaitingTests {
         _ = await first.value
     }
 
-    @Test("Without a change the answer comes again when the time is over")
+    @Test("A blocking query returns the unchanged response when its wait time expires")
     func timeout() async throws {
         let bench = try ConsulBench()
         try await bench.register(#"{"Name":"web"}"#)
@@ -200,12 +200,12 @@ struct WaitingTests {
         let answer = await bench.ask(.get, "/v1/catalog/service/web?index=\(index)&wait=1ms")
         #expect(answer.headers[.consulIndex] == "\(index)")
         #expect(try JSONValue.parse(answer.bytes).count == 1)
-        // Another node counts otherwise.
+        // An index from another node may be higher than this node's.
         let ahead = await bench.ask(.get, "/v1/catalog/service/web?index=\(index + 9)&wait=10m")
         #expect(ahead.headers[.consulIndex] == "\(index)")
     }
 
-    @Test("Who goes away waits no longer")
+    @Test("A cancelled blocking query stops waiting")
     func gone() async throws {
         let bench = try ConsulBench()
         let index = try await bench.index("/v1/catalog/services")

@@ -12,7 +12,7 @@ struct AESGCMTests {
     private static let data = "feedfacedeadbeeffeedfacedeadbeefabaddad2"
     private static let zeros = String(repeating: "00", count: 16)
 
-    /// Cases 1, 2, 4, 7, 8, 10, 13, 14 and 16 of the proposal that became NIST SP 800-38D.
+    /// Test cases 1, 2, 4, 7, 8, 10, 13, 14 and 16 of the GCM proposal that became NIST SP 800-38D.
     static let vectors: [(key: String, nonce: String, text: String, data: String, sealed: String)] = [
         (zeros, nothing, "", "", "58e2fccefa7e3061367f1d57a4e7455a"),
         (zeros, nothing, zeros, "", "0388dace60b6a392f328c2b971b2fe78ab6e47d42cec13bdf53a67b21257bddf"),
@@ -48,8 +48,8 @@ struct AESGCMTests {
     private static let nothing = String(repeating: "00", count: 12)
     private static let nonce = "cafebabefacedbaddecaf888"
 
-    /// One context seals and opens in turn.
-    @Test("NIST's vectors, again and again with one key", arguments: vectors)
+    /// The same context alternates between sealing and opening.
+    @Test("The NIST vectors pass repeatedly with one cipher instance", arguments: vectors)
     func knownTexts(key: String, nonce: String, text: String, data: String, sealed: String) throws {
         let cipher = try AESGCM(key: SecretOctets(try octets(hex: key)))
         let (nonce, text, data) = (try octets(hex: nonce), try octets(hex: text), try octets(hex: data))
@@ -64,7 +64,7 @@ struct AESGCMTests {
         }
     }
 
-    @Test("Whatever is changed is refused: any bit, any cut, nonce, data, key")
+    @Test("Opening fails after a bit flip or truncation, or with the wrong nonce, data or key")
     func damage() throws {
         let cipher = try AESGCM(key: SecretOctets([UInt8](repeating: 1, count: 16)))
         let nonce = [UInt8](repeating: 2, count: 12)
@@ -92,7 +92,7 @@ struct AESGCMTests {
         #expect(refused(sealed, by: try AESGCM(key: SecretOctets([UInt8](repeating: 3, count: 16)))))
     }
 
-    @Test("Keys and nonces of other lengths are refused")
+    @Test("Keys and nonces of invalid lengths are rejected")
     func lengths() throws {
         for count in 0..<40 where ![16, 24, 32].contains(count) {
             let key = SecretOctets([UInt8](repeating: 0, count: count))
@@ -106,7 +106,7 @@ struct AESGCMTests {
         }
     }
 
-    @Test("Many threads use one key")
+    @Test("One cipher can be used from many threads")
     func threads() async throws {
         let cipher = try AESGCM(key: SecretOctets([UInt8](repeating: 7, count: 32)))
         try await withThrowingTaskGroup(of: Void.self) { group in

@@ -2,12 +2,12 @@ import Cryptography
 import RegdnsTestKit
 import Testing
 
-@Suite("Digests and what is made of them")
+@Suite("Digests, HMAC and key derivation")
 struct DigestTests {
     private static func text(_ text: String) -> String { hex(Array(text.utf8)) }
 
     @Test(
-        "FIPS 180-4's examples, at once and in pieces",
+        "One-shot and incremental digests match the FIPS 180-4 examples",
         arguments: [
             (.sha1, "abc", "a9993e364706816aba3e25717850c26c9cd0d89d"),
             (.sha256, "abc", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"),
@@ -38,7 +38,7 @@ struct DigestTests {
 
     /// RFC 4231, cases 1, 2 and 6.
     @Test(
-        "HMAC",
+        "HMAC matches the RFC 4231 vectors",
         arguments: [
             (
                 .sha256, String(repeating: "0b", count: 20), text("Hi There"),
@@ -67,7 +67,7 @@ struct DigestTests {
 
     /// RFC 5869, cases 1 to 3.
     @Test(
-        "HKDF",
+        "HKDF matches the RFC 5869 vectors",
         arguments: [
             (
                 String(repeating: "0b", count: 22), "000102030405060708090a0b0c", "f0f1f2f3f4f5f6f7f8f9",
@@ -98,7 +98,7 @@ struct DigestTests {
         #expect(hex(try HKDF().expand(pseudorandom, info: info, count: 7).octets) == key.prefix(14))
     }
 
-    @Test("HKDF's bounds", arguments: [(0, 0), (255 * 32 + 1, 0), (1, 1_025)])
+    @Test("HKDF rejects output and info lengths outside its limits", arguments: [(0, 0), (255 * 32 + 1, 0), (1, 1_025)])
     func keyBounds(count: Int, info: Int) throws {
         #expect(throws: CryptographyError.self) {
             try HKDF().expand(SecretOctets([1]), info: [UInt8](repeating: 0, count: info), count: count)
@@ -107,7 +107,7 @@ struct DigestTests {
 
     /// RFC 7914 §12.
     @Test(
-        "scrypt",
+        "scrypt matches the RFC 7914 vectors",
         arguments: [
             (
                 "", "", 16, 1, 1,
@@ -133,7 +133,7 @@ struct DigestTests {
     }
 
     @Test(
-        "scrypt's parameters", arguments: [(0, 8, 1), (3, 8, 1), (1, 8, 1), (16, 0, 1), (16, 1, 0), (16, 1 << 40, 1)])
+        "scrypt rejects invalid parameters", arguments: [(0, 8, 1), (3, 8, 1), (1, 8, 1), (16, 0, 1), (16, 1, 0), (16, 1 << 40, 1)])
     func scryptBounds(rounds: Int, blockSize: Int, parallelism: Int) {
         #expect(throws: CryptographyError.self) {
             try Scrypt(rounds: rounds, blockSize: blockSize, parallelism: parallelism)
@@ -141,7 +141,7 @@ struct DigestTests {
         }
     }
 
-    @Test("Equal is what has the same octets")
+    @Test("Constant-time comparison agrees with ordinary equality")
     func comparison() {
         let pairs: [([UInt8], [UInt8])] = [([], []), ([1, 2], [1, 2]), ([1, 2], [1, 3]), ([1], [1, 2]), ([], [0])]
         for (one, other) in pairs {

@@ -1,4 +1,4 @@
-/// A key of RSA that signs nothing but tests: its numbers in the order of RFC 8017 §3.2.
+/// The numbers of a test-only RSA key, in the order of RFC 8017 §3.2.
 enum RSANumbers {
     static let all = [
         """
@@ -34,7 +34,7 @@ enum RSANumbers {
         """,
     ]
 
-    /// Of "sample", by Python's `cryptography`: PKCS #1 version 1.5 with SHA-256.
+    /// The PKCS #1 v1.5 SHA-256 signature of "sample", generated with Python's `cryptography`.
     static let signature = """
         56bdbb191ca7e955a173052104fe60251af771184862941fb971239c27027f0bbdfd1162e7afa3f147d4bd2d9216583c\
         5631209f8f433c156c99177e6b367d7ad09e7df8fc3f41156c3660f5df1cebe9fc1c947f9edf979c79eb9c83a2e61c43\

@@ -4,9 +4,9 @@ import Testing
 
 @testable import DNSServer
 
-/// Registrations whose host is a name: alone at a name, among others, in our zones and outside.
+/// Registrations whose host is a name: alone or with other members, and inside or outside our zones.
 @Suite struct AliasTests {
-    /// A server with hosts to point to, and a service whose members have the given hosts.
+    /// Creates a server with some target hosts and a service whose members have the given hosts.
     private static func server(
         _ hosts: [String], _ change: (inout ViewConfiguration) -> Void = { _ in }
     ) throws -> ViewHarness {
@@ -77,7 +77,7 @@ import Testing
         #expect(try server.ask("shop.skydns.local", .a).texts == ["shop.skydns.local. A 10.0.0.1"])
     }
 
-    // MARK: hosts outside our zones
+    // MARK: External hosts
 
     @Test(arguments: [RRType.a, .aaaa, .txt, .mx, .https, .caa, .cname])
     func aForeignHostIsNeverDenied(type: RRType) throws {

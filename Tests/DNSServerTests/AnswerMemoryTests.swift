@@ -4,9 +4,9 @@ import Testing
 
 @testable import DNSServer
 
-/// How answers are kept: one block for what most names have, and a bound for all together.
+/// The response cache: one block for single-instance names, and an overall memory limit.
 @Suite struct AnswerMemoryTests {
-    /// An answer as it is on the wire. `notes`: composed record by record.
+    /// Returns a response in wire format. Passing `notes` forces the general composing path.
     private static func octets(
         _ server: ViewHarness, _ name: String, _ type: RRType, edns: Int?, tcp: Bool, notes: AnswerNotes? = nil
     ) throws -> [UInt8] {
@@ -28,19 +28,19 @@ import Testing
         var edns: Int?
     }
 
-    /// Values as they are stored, with their leases.
+    /// Extra JSON fields for the stored values, with their lease durations.
     private static let values: [(more: String, seconds: Int64?)] = [
         ("", 30), (#","port":80,"weight":3,"priority":7"#, nil), (#","port":65535,"ttl":5"#, 30),
         (#","port":1,"weight":49,"ttl":500"#, 30), (#","weight":-1"#, nil),
     ]
 
-    @Test("What a single registration answers is to the octet what its records are", arguments: [false, true])
+    @Test("A sole registration's response is byte-identical to the one composed from records", arguments: [false, true])
     func sole(isOver: Bool) throws {
         let server = try ViewHarness()
         var questions: [Question] = []
         for (number, value) in Self.values.enumerated() {
             for length in [1, 8, 15, 16, 17, 40, 63] {
-                // The longest have over 200 octets, so that not all fits into 512.
+                // The longest names exceed 200 bytes, so some responses don't fit in 512.
                 let labels = Array(repeating: String(repeating: "x", count: length), count: length > 40 ? 3 : 1)
                 let path = labels.joined(separator: "/")
                 try server.put(
@@ -62,7 +62,7 @@ import Testing
         let found = try questions.map { try Self.octets(server, $0.name, $0.type, edns: $0.edns, tcp: false) }
         #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
         for (question, octets) in zip(questions, found) {
-            // What this composes is found first from now on.
+            // This caches a record-based response, which takes precedence from now on.
             let folded = try DomainName(question.name).folded.wire
             let notes = AnswerNotes(
                 folded, domains: server.view.domains, made: server.view.names.made, tenant: 0)
@@ -72,7 +72,7 @@ import Testing
         }
     }
 
-    @Test("Both types are answered from one block, which another one replaces when the registration changes")
+    @Test("A and SRV share one block, which is replaced when the registration changes")
     func both() throws {
         let server = try ViewHarness()
         try server.register("web", "a", host: .ipv4(0x0A00_0001), port: 80)
@@ -90,7 +90,7 @@ import Testing
         #expect(server.view.answerMemory.octets == 0)
     }
 
-    @Test("Answers drop others when all together take too much memory, and are composed again")
+    @Test("Responses are evicted at the memory limit and recomposed on demand")
     func bound() throws {
         let most = 4_000
         let server = try ViewHarness(answerOctets: most)
@@ -112,9 +112,9 @@ import Testing
             #expect(server.view.answerMemory.octets > most / 2, "room is used")
             #expect(server.view.answerMemory.dropped > names * round)
         }
-        // One that alone takes more is answered, and not kept.
+        // A response larger than the whole limit is served but not cached.
         #expect(try server.ask("web.skydns.local", .a, tcp: true).answers.count == names)
-        // A zone's answers go with it.
+        // Removing a zone frees its responses.
         server.view.setZones([])
         #expect(server.view.answerMemory.octets == server.view.answerOctetsFound)
     }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Questions for all types (RFC 8482): some record sets, small ones.
+/// Responses to ANY queries (RFC 8482).
 @Suite struct AnyAnswerTests {
     private static let zone = """
         $TTL 60

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Answers to names that are made when asked: kept until something changes.
+/// Caching of responses for synthesized names.
 @Suite struct AskedNamesTests {
     private static func server(answerOctets: Int = AnswerMemory.usual) throws -> ViewHarness {
         let consul = try OwnerName("consul")
@@ -31,7 +31,7 @@ import Testing
     private static let types: [RRType] = [.a, .aaaa, .srv, .txt, .mx, .ptr, .any]
 
     @Test(
-        "Whoever asks again gets the answer that is there, until something changes",
+        "A synthesized response is cached until the registry changes",
         arguments: [
             ("_web._tcp.skydns.local", RRType.srv), ("_web._tcp.skydns.local", .a), ("*.*.skydns.local", .a),
             ("i1._web._tcp.skydns.local", .srv), ("any.*.skydns.local", .srv), ("*.web.skydns.local", .txt),
@@ -56,7 +56,7 @@ import Testing
         #expect(try composed().count == 1)
     }
 
-    @Test("What rests on a node of Consul's, of which the view does not hear, is composed for each question")
+    @Test("A response that depends on a Consul node is not cached")
     func nodes() throws {
         let server = try Self.server()
         try server.register("lone", "alone", host: .ipv4(0x0A00_0909))
@@ -64,7 +64,7 @@ import Testing
         #expect(server.engine.value.counters.composed == 2)
     }
 
-    @Test("They are what is composed anew, whatever has changed")
+    @Test("Cached responses match freshly composed ones after random changes")
     func agree() throws {
         for round in 0..<4 * SeededRandom.effort {
             var random = SeededRandom(test: "synthesized names round \(round)")
@@ -93,7 +93,7 @@ import Testing
         }
     }
 
-    @Test("In a zone of a file a wildcard's answer follows what is registered there")
+    @Test("A wildcard response in a file zone reflects new registrations")
     func inAFile() throws {
         let server = try Self.server()
         let text = "$ORIGIN z.test.\n@ 60 SOA ns h 1 1 1 1 30\nx.any 60 A 192.0.2.2\n"
@@ -103,7 +103,7 @@ import Testing
         #expect(try server.ask("any.z.test", .a).texts == ["any.z.test. A 10.0.0.1"])
     }
 
-    @Test("Instances that share an address are found by what sets them apart")
+    @Test("Instances that share an address can be selected by tag or ID")
     func sharedAddress() throws {
         let server = try Self.server()
         for name in ["x", "y"] { try server.register("both", name, host: .ipv4(0x0A00_0007), tags: ["t\(name)"]) }
@@ -116,8 +116,8 @@ import Testing
         #expect(try server.ask("_both._tcp.skydns.local", .ptr).answers.count == 2)
     }
 
-    /// The one bound is in octets, the other in names.
-    @Test("They have a bound of their own, and leave room for others", arguments: [(40_000, 300), (1 << 20, 1_100)])
+    /// The first case reaches the byte limit and the second the name limit.
+    @Test("Synthesized responses have their own limit and leave room for others", arguments: [(40_000, 300), (1 << 20, 1_100)])
     func bound(answerOctets: Int, names: Int) throws {
         let server = try Self.server(answerOctets: answerOctets)
         #expect(try server.ask("web.skydns.local", .a).answers.count == 3)

@@ -2,7 +2,7 @@ import DNSServer
 import NIOCore
 import Testing
 
-/// Some editors put a byte order mark at the beginning of a file. Zone files with one are among `ZoneFileFormatTests`.
+/// Files that start with a byte order mark. `ZoneFileFormatTests` covers zone files.
 @Suite struct ByteOrderMarkTests {
     @Test func resolvConfMayBeginWithOne() {
         let conf = ResolvConf.parse("\u{feff}nameserver 192.0.2.9\n")

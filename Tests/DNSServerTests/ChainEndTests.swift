@@ -4,21 +4,21 @@ import Testing
 
 @testable import DNSServer
 
-/// Aliases of zone files: CNAMEs and DNAMEs, and what is said at the end of a chain.
+/// CNAMEs and DNAMEs in zone files, and the response at the end of a chain.
 @Suite struct ChainEndTests {
     struct Example: CustomTestStringConvertible {
         let name: String
         let type: RRType
         var rcode = RCODE.noError
-        /// Types of the answers, in their order.
+        /// The expected answer types, in order.
         let answers: [RRType]
-        /// Owner and type of the authority section's records.
+        /// The expected owner and type of each authority record.
         var authority: [String] = []
 
         var testDescription: String { "\(name) \(type)" }
     }
 
-    /// Zones by their origins; `hidden`: a name with an address that the parser need not accept where it stands.
+    /// Serves zones keyed by origin. `hidden` is an extra A record that bypasses the parser.
     private static func serve(_ zones: [String: String], hidden: String? = nil) throws -> ViewHarness {
         let server = try ViewHarness()
         server.view.setZones(
@@ -58,7 +58,7 @@ import Testing
         Example(name: "away.corp.test", type: .a, answers: [.cname]),
         Example(name: "below.corp.test", type: .a, answers: [.cname], authority: ["sub.corp.test. NS"]),
         Example(name: "circle.corp.test", type: .a, answers: [.cname, .cname]),
-        // Names that the server makes only for who asks for them.
+        // The targets are synthesized names.
         Example(name: "srv.corp.test", type: .srv, answers: [.cname]),
         Example(name: "some.corp.test", type: .a, answers: [.cname]),
     ])
@@ -163,7 +163,7 @@ import Testing
                 again DNAME turn
 
                 """,
-                // A whole domain that is another's alias.
+                // A DNAME at the apex redirects the whole domain.
                 "before.test": "@ DNAME new.corp.test.\n",
             ], hidden: "hidden.old.corp.test")
         try Self.check(example, server)

@@ -6,9 +6,9 @@ import Testing
 
 @testable import DNSServer
 
-/// Readers beside a busy writer: no answer may be torn, wrong, or read from freed memory.
+/// Concurrent readers and writers must never produce a torn or wrong response, or read freed memory.
 @Suite struct ConcurrencyTests {
-    /// Registers and deregisters names below `s<n>.skydns.local` until its rounds are over.
+    /// Repeatedly registers and deregisters instances below `s<n>.skydns.local`.
     private static func churn(_ server: ViewHarness, rounds: Int) throws {
         for round in 0..<rounds {
             let service = "s\(round % 50)"
@@ -21,7 +21,7 @@ import Testing
         }
     }
 
-    /// Asks names that come and go, and one that stays, with an engine of its own.
+    /// Queries changing names and a stable one, using its own engine.
     private static func ask(_ server: ViewHarness, until done: Flag) throws -> Int {
         let reader = try server.anotherReader()
         var questions = 0
@@ -46,7 +46,7 @@ import Testing
         func set() { value.store(true, ordering: .releasing) }
     }
 
-    /// Replaces the zone files again and again, and frees what nobody reads any more.
+    /// Repeatedly replaces the zones and reclaims retired memory.
     private static func changeZones(_ server: ViewHarness, until done: Flag) throws -> Int {
         var rounds = 0
         while !done.isSet {
@@ -69,7 +69,7 @@ import Testing
         let server = try ViewHarness()
         try server.register("stable", "s", host: .ipv4(0x0A00_0001))
         let done = Flag()
-        // Threads, not tasks: the readers never suspend, and the pool may have no more threads than they are.
+        // Use threads, because the readers never suspend and could exhaust the cooperative pool.
         let readers = AsyncStream<Result<Int, any Error>> { continuation in
             for _ in 0..<2 {
                 Thread.detachNewThread { continuation.yield(Result { try Self.ask(server, until: done) }) }
@@ -81,13 +81,13 @@ import Testing
         try churn.get()
         var results = readers.makeAsyncIterator()
         for _ in 0..<3 { #expect(try await results.next()?.get() ?? 0 > 0) }
-        // Everything that was replaced is freed once nobody reads.
+        // All retired blocks are freed once there are no readers.
         server.view.reclaim()
         server.view.reclaim()
         #expect(server.view.counts.retired == 0)
     }
 
-    /// Has a name asked for again and again while registrations are replaced; it must have an address all the time.
+    /// Queries a name continuously while `replace` runs, and expects an address every time.
     private static func askFor(
         _ name: String, _ server: ViewHarness, while replace: () throws -> Void
     ) async throws {
@@ -99,7 +99,7 @@ import Testing
                         let reader = try server.anotherReader()
                         var questions = 0
                         while !done.isSet || questions == 0 {
-                            // An answer that is looked up meanwhile may have some of both.
+                            // A concurrent response may mix old and new addresses.
                             #expect(try !reader.ask(name, .a, tcp: true).answers.isEmpty)
                             questions += 1
                         }
@@ -120,7 +120,7 @@ import Testing
             lease: .permanent)
     }
 
-    @Test("A service whose instances others replace in one transaction is never gone")
+    @Test("A service never disappears while one transaction replaces its instances")
     func replacing() async throws {
         let server = try ViewHarness()
         let count = 40
@@ -137,13 +137,13 @@ import Testing
                     Intent.delete(namespace: .default, key: Array(key(round - 1, $0).utf8))
                 }
                 _ = try server.registry.apply(removals + put(round))
-                // The same names with other addresses.
+                // Update the same names with new addresses.
                 _ = try server.registry.apply(put(round + 2))
             }
         }
     }
 
-    @Test("Nor is a name whose registration is replaced by one in other letters")
+    @Test("A name never disappears while its key is replaced by a different spelling")
     func respelling() async throws {
         let server = try ViewHarness()
         let keys = ["Host_1", "HOST-1", "host-1"].map { "/skydns/local/skydns/web/\($0)" }
@@ -156,7 +156,7 @@ import Testing
         }
     }
 
-    /// Asks for registrations that come and go all at once, wildcards included.
+    /// Queries names and wildcards while they are bulk-loaded and removed.
     private static func askAny(_ server: ViewHarness, until done: Flag) throws -> Int {
         let reader = try server.anotherReader()
         var questions = 0
@@ -171,7 +171,7 @@ import Testing
         return questions
     }
 
-    @Test("Readers see only whole answers while the view is filled at once, and emptied")
+    @Test("Readers see consistent responses while the view is bulk-loaded and emptied")
     func filling() async throws {
         let server = try ViewHarness()
         let done = Flag()

@@ -4,7 +4,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Registrations under the names that Consul gives them.
+/// Consul-style names for registrations.
 @Suite struct ConsulNameTests {
     private static func server() throws -> ViewHarness {
         let name = try OwnerName("consul")
@@ -75,7 +75,7 @@ import Testing
         #expect(seen.count == (count == 3 ? 9 : count), "others come next time")
     }
 
-    @Test("An instance without an address has that of its node now, beside one with the address that this had")
+    @Test("An instance without an address uses its node's current address and is not merged with others")
     func movedNode() throws {
         let server = try Self.server()
         try server.register("moved", "alone", host: .ipv4(0x0A00_0001))
@@ -94,7 +94,7 @@ import Testing
         let denial = try server.ask("none.service.consul", .a)
         let soa = try #require(denial.authorities.first.map(ViewHarness.text))
         #expect(soa.hasPrefix("consul. SOA ns.consul. hostmaster.consul. ") && soa.hasSuffix(" 3600 600 86400 0"))
-        // What was denied is there as soon as it is registered.
+        // A missing name resolves as soon as it is registered.
         try server.register("none", "i9", host: .ipv4(0x0A00_0007))
         #expect(try server.ask("none.service.consul", .a).texts == ["none.service.consul. A 10.0.0.7"])
     }

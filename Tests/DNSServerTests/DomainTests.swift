@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Several domains of the default namespace, as CoreDNS's etcd plugin has several zones.
+/// Several domains in the default namespace, like the zones of CoreDNS's etcd plugin.
 @Suite struct DomainTests {
     private static func server(_ change: (inout ViewConfiguration) -> Void = { _ in }) throws -> ViewHarness {
         let other = try OwnerName("miek.nl")
@@ -21,7 +21,7 @@ import Testing
         return server
     }
 
-    /// What follows the name in each answer, or the RCODE.
+    /// Queries with their expected answers (without the owner name) or RCODE.
     private static let answers: [(String, RRType, String)] = [
         ("a.server1.dev.region1.skydns.test", .srv, "SRV 10 100 8080 dev.server1."),
         ("a.server1.dev.region1.miek.nl", .srv, "SRV 10 100 8080 dev.server1."),
@@ -55,12 +55,12 @@ import Testing
     }
 }
 
-/// Two tenants with equal keys, services and ids, one of whose domains lies within the other's.
+/// Tenants with identical keys, services and IDs, including one whose domain is nested in another's.
 @Suite struct TenantTests {
     static let blue = Namespace("blue")
     static let inner = Namespace("inner")
 
-    /// - Parameter clients: who may ask for the names of `blue`; empty: everybody.
+    /// - Parameter clients: The networks that may query `blue`. Empty allows all clients.
     static func server(clients: [ClientNetwork] = [], forwards: Bool = false) throws -> ViewHarness {
         var blue = Tenant(blue, domain: try OwnerName("blue.test"))
         blue.clients = clients
@@ -73,7 +73,7 @@ import Testing
             let own = UInt32(number + 1)
             try server.register("web", "i1", host: .ipv4(0x0A00_0000 + own), port: Int(own), in: namespace)
             try server.register("same", "i2", host: .ipv4(0x0A00_0009), tags: ["t"], in: namespace)
-            // Keys that spell names of all of them.
+            // Each tenant writes keys in every tenant's domain.
             for path in ["local/skydns", "test/blue", "local/skydns/team/b"] {
                 try server.put("/skydns/\(path)/key/k", #"{"host":"10.0.1.\#(own)","port":80}"#, in: namespace)
             }
@@ -86,12 +86,12 @@ import Testing
         ("web.b.team.skydns.local", .a, "A 10.0.0.3"), ("i1.web.blue.test", .a, "A 10.0.0.2"),
         ("key.skydns.local", .a, "A 10.0.1.1"), ("key.blue.test", .a, "A 10.0.1.2"),
         ("key.b.team.skydns.local", .a, "A 10.0.1.3"),
-        // All below a domain is all of its tenant.
+        // A domain's apex returns only its own tenant's registrations.
         ("skydns.local", .a, "A 10.0.0.1, A 10.0.0.9, A 10.0.1.1"),
         ("blue.test", .a, "A 10.0.0.2, A 10.0.0.9, A 10.0.1.2"),
         ("b.team.skydns.local", .a, "A 10.0.0.3, A 10.0.0.9, A 10.0.1.3"),
         ("*.skydns.local", .a, "A 10.0.0.1, A 10.0.0.9, A 10.0.1.1"),
-        // The name above another's domain is there, and says nothing of what is below.
+        // The parent of a nested domain exists but reveals nothing below it.
         ("team.skydns.local", .a, ""), ("team.skydns.local", .txt, ""), ("*.team.skydns.local", .a, ""),
         ("b.*.skydns.local", .a, ""), ("none.team.skydns.local", .a, "NXDOMAIN"),
         ("_b._tcp.team.skydns.local", .srv, "NXDOMAIN"), ("i1._b._tcp.team.skydns.local", .srv, "NXDOMAIN"),
@@ -107,7 +107,7 @@ import Testing
         #expect(server.view.faults() == [])
     }
 
-    @Test("The HTTP dialects show a key as a service of the tenant for whom the DNS answers with it")
+    @Test("The HTTP APIs list a key as a service only for the tenant whose domain serves it")
     func dialectsAgree() throws {
         let server = try Self.server()
         let names = AnsweringNames(server.view)
@@ -124,7 +124,7 @@ import Testing
         }
     }
 
-    /// Aliases and targets lead to another tenant's names, but never tell what is there.
+    /// Aliases and targets may point to another tenant's names but never include their data.
     @Test(arguments: ["web.blue.test", "none.blue.test", "web.b.team.skydns.local", "none.b.team.skydns.local"])
     func nothingLeadsIntoAnothersDomain(host: String) throws {
         let server = try Self.server()
@@ -147,7 +147,7 @@ import Testing
         }
     }
 
-    /// Names that are made from others stay with their tenant, and so do stripped targets.
+    /// Derived names and stripped targets never cross into another tenant's domain.
     @Test func madeNamesAndTargetsStayWithTheirTenant() throws {
         let server = try Self.server()
         try server.register("B", "x", host: .ipv4(0x0A00_0063), tags: ["team"])
@@ -185,7 +185,7 @@ import Testing
         #expect(names.of(service: "same", in: Namespace("unseen")) == [])
     }
 
-    // MARK: who may ask
+    // MARK: Client restrictions
 
     private static let friend: [UInt8] = [10, 1, 2, 3]
     private static let stranger: [UInt8] = [192, 0, 2, 1]
@@ -194,7 +194,7 @@ import Testing
         try server(clients: [try #require(ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8))], forwards: forwards)
     }
 
-    /// What a client can tell answers apart by, besides the question.
+    /// Summarizes everything that lets a client distinguish responses, apart from the question.
     private static func shape(_ answer: ViewHarness.Answer) -> String {
         let records = answer.answers.count + answer.authorities.count + answer.additionals.count
         return "\(answer.rcode) \(answer.flags) \(records) \(answer.hasOPT) \(answer.options)"
@@ -205,7 +205,7 @@ import Testing
         var shapes: [Bool: Set<String>] = [:]
         for name in ["", "web.", "i1.web.", "none.", "*.", "any.", "_web._tcp.", "_tcp.", "local.dns."] {
             for type in [RRType.a, .srv, .soa, .ns, .txt, .ds, .any, .ptr] {
-                // Before and after somebody else has had the answer.
+                // Query before and after an allowed client has cached the response.
                 for _ in 0..<2 {
                     let answer = try server.ask(name + "blue.test", type, edns: 1232, client: Self.stranger)
                     #expect(answer.rcode == .refused, "\(name) \(type.name)")
@@ -244,7 +244,7 @@ import Testing
         ]
         server.view.use(configuration)
         #expect(try !isAnswered(Self.friend) && isAnswered(Self.stranger))
-        // To take the last network away would open names that the answers of others rest on.
+        // Removing the last network is ignored, because the tree's shape depends on the tenant being restricted.
         configuration.otherTenants[0].clients = []
         server.view.use(configuration)
         #expect(try !isAnswered(Self.friend) && isAnswered(Self.stranger))
@@ -261,7 +261,7 @@ import Testing
         #expect(Self.shape(hidden) == Self.shape(missing))
     }
 
-    /// The default namespace may be for some clients alone, too: then nothing of it is told by zones around it.
+    /// When the default namespace is restricted, enclosing zones reveal nothing about it.
     @Test func theDefaultNamespaceCanBeGuarded() throws {
         let network = try #require(ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8))
         let server = try ViewHarness { $0.tenant.clients = [network] }
@@ -286,9 +286,9 @@ import Testing
         }
     }
 
-    // MARK: stub zones
+    // MARK: Stub zones
 
-    /// The last number of the server's address; 0: answered here, or forwarded as other names are.
+    /// `number` is the last byte of the expected stub server's address, or 0 if no stub zone applies.
     @Test(arguments: [
         ("x.corp.test", 1, true), ("x.corp.test", 0, false), ("x.web.blue.test", 2, true),
         ("web.skydns.local", 0, true),
@@ -323,7 +323,7 @@ import Testing
 }
 
 extension ViewHarness {
-    /// What follows the name in each answer, or the RCODE.
+    /// Returns the answers without their owner name, or the RCODE on failure.
     fileprivate func summary(_ name: String, _ type: RRType) throws -> String {
         let answer = try ask(name, type)
         guard answer.rcode == .noError else { return "\(answer.rcode)" }

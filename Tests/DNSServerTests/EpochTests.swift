@@ -3,7 +3,7 @@ import Testing
 @testable import DNSServer
 
 @Suite struct EpochTests {
-    /// A reader may stay inside for as long as a change of many names takes.
+    /// A reader may stay in its epoch for the whole duration of a large change.
     @Test func blocksWaitForTheirReadersAtAFixedCostEach() throws {
         let epochs = Epochs()
         let reader = try #require(epochs.register())
@@ -11,7 +11,7 @@ import Testing
         var retired = RetiredBlocks()
         for _ in 0..<100_000 { unsafe retired.retire(RawBlock.allocate(8).address, epochs) }
         #expect(retired.count == 100_000)
-        // Each look at all blocks begins an epoch.
+        // Each reclamation attempt advances the epoch.
         #expect(epochs.current < 20)
         epochs.leave(reader)
         retired.reclaim(epochs)

@@ -4,8 +4,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Why answers are what they are. That the answers are those of the DNS, for names of all kinds, is checked beside dig
-/// by the conformance suite `openapi`.
+/// Explanations of responses. The `openapi` conformance suite compares the responses themselves with dig.
 @Suite("Explanations")
 struct ExplanationTests {
     private func explain(
@@ -37,7 +36,7 @@ struct ExplanationTests {
         #expect(texts.contains { $0.contains("stays reserved") })
     }
 
-    @Test("Namespaces are told of their own registrations alone, and of others what the DNS tells everybody")
+    @Test("A namespace sees details of its own registrations and only public responses of others")
     func tenants() async throws {
         let (open, guarded) = (Namespace("open"), Namespace("guarded"))
         let server = try ViewHarness { configuration in
@@ -67,7 +66,7 @@ struct ExplanationTests {
         #expect(reasons.contains { $0.subject == .access && $0.text.contains("10.0.0.0/8") })
     }
 
-    @Test("Who looks for what was there hears why it is not")
+    @Test("An explanation reports recently expired instances")
     func gone() async throws {
         let server = try ViewHarness()
         try server.register("web", "a", host: .ipv4(0x0a00_0001), leaseSeconds: 10)
@@ -78,12 +77,12 @@ struct ExplanationTests {
         let after = try await explain(server, "web.skydns.local")
         #expect(after.message.answers.count == 1)
         #expect(after.reasons.contains { $0.subject == .leftOut && $0.text.hasSuffix("its lease was not renewed.") })
-        // One that is back is not gone.
+        // A re-registered instance is no longer reported as expired.
         try server.register("web", "a", host: .ipv4(0x0a00_0001))
         #expect(try await !explain(server, "web.skydns.local").reasons.contains { $0.text.contains("renewed") })
     }
 
-    @Test("Of very many registrations some have reasons of their own, and the rest is counted")
+    @Test("A large service gets a limited number of individual reasons and a count of the rest")
     func bounded() async throws {
         let server = try ViewHarness()
         for number in 0..<6000 {
@@ -96,11 +95,11 @@ struct ExplanationTests {
         #expect(told.reasons.contains { $0.text.contains("more instances are included") })
     }
 
-    @Test("Names of others are asked for only for those whose own questions would be")
+    @Test("External names are forwarded only for callers that are allowed recursion")
     func recursion() async throws {
         let server = try ViewHarness { $0.forwards = true }
         let networks = [ClientNetwork(octets: [10, 0, 0, 0], prefixLength: 8)].compactMap { $0 }
-        // No forwarder answers here: SERVFAIL shows that one would be asked.
+        // There are no upstreams, so SERVFAIL shows that the query was forwarded.
         for (client, allowed, rcode, why) in [
             ([10, 1, 2, 3] as [UInt8], networks, RCODE.servFail, "Only clients in 10.0.0.0/8"),
             ([192, 0, 2, 1], networks, .refused, "Your address, 192.0.2.1/32,"),
@@ -110,11 +109,11 @@ struct ExplanationTests {
             #expect(told.message.rcode == rcode, "\(client)")
             #expect(told.reasons.contains { $0.subject == .access && $0.text.contains(why) }, "\(told.reasons)")
         }
-        // What is here is for everybody.
+        // Local names need no recursion.
         #expect(try await explain(server, "none.skydns.local", from: [192, 0, 2, 1]).message.rcode == .nxDomain)
     }
 
-    @Test("Until the registry has its content, that is the reason")
+    @Test("An explanation reports that the registry has not loaded")
     func notReady() async throws {
         let server = try ViewHarness()
         server.view.setHasContent(false)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// What is kept of answers, for how long, and what happens when nobody answers any more.
+/// What the forwarder caches, and for how long.
 @Suite struct ForwardCacheTests {
     private static let client = ClientQuery("www.example.org").with { $0.edns = EDNS() }
 
@@ -67,7 +67,7 @@ import Testing
     ])
     func longTTLsAreCut(_ row: (sent: UInt32, handed: UInt32, queries: Int)) async throws {
         try await ScriptedUpstream.run { saw in
-            // The four octets before length and address.
+            // Patch the TTL, which precedes RDLENGTH and the address.
             var packet = saw.message.reply([record("www.example.org", .a, ttl: 0, "192.0.2.1")], edns: nil)
             let at = packet.count - 10
             for place in 0..<4 { packet[at + place] = UInt8(truncatingIfNeeded: row.sent >> (24 - 8 * place)) }
@@ -149,7 +149,7 @@ import Testing
         }
     }
 
-    /// Without an SOA of a zone above the name nobody says how long (RFC 2308 §5).
+    /// Without the SOA of an enclosing zone there is no negative TTL (RFC 2308 §5).
     @Test(arguments: [[], [soa("example.net")], [soa("sub.www.example.org")]])
     func negativeAnswerWithoutItsSOAIsNotKept(_ authorities: [ResourceRecord]) async throws {
         try await ScriptedUpstream.run {
@@ -208,7 +208,7 @@ import Testing
     }
 }
 
-/// Expired answers when no server answers (RFC 8767).
+/// Serving stale responses when no upstream responds (RFC 8767).
 @Suite struct ForwardStaleTests {
     private static let client = ClientQuery("www.example.org").with { $0.edns = EDNS() }
 
@@ -298,7 +298,7 @@ import Testing
             $0.ordinal == 0 ? [$0.message.address(ttl: 10)] : []
         } _: { upstream in
             let clock = VirtualClock()
-            // The time limit of the test would be passed with the ordinary patience.
+            // Waiting for the normal timeout would exceed the test's time limit.
             let forwarder = forwarder(to: [upstream.address], clock: clock, patience: .seconds(600)) {
                 $0.upstreams.totalTimeout = .seconds(600)
                 $0.patienceWithStale = .milliseconds(80)

@@ -7,7 +7,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Asking upstream servers: what is sent, what is believed, and who is asked next.
+/// Upstream queries: what is sent and which responses are accepted.
 @Suite struct ForwardExchangeTests {
     @Test func answerIsTheClientsOwn() async throws {
         try await ScriptedUpstream.run { saw in
@@ -60,7 +60,7 @@ import Testing
         }
     }
 
-    /// Packets that must be ignored while the true answer is waited for.
+    /// Packets that must be ignored while waiting for the real response.
     enum Forgery: String, CaseIterable, Sendable {
         case wrongID, wrongName, wrongType, wrongClass, twoQuestions, noQuestion, query, opcode, garbage, cut, long
         case selfPointer, forwardPointer, rdataTooLong, addressOfThreeOctets, empty
@@ -70,7 +70,7 @@ import Testing
             let good = query.reply([evil], edns: nil)
             var packet = good
             let question = query.questions[0]
-            // The record begins behind the question; its owner is a pointer.
+            // The record follows the question, and its owner is a pointer.
             let at = 12 + question.name.wire.count + 4
             switch self {
             case .wrongID: return query.reply([evil], id: query.id ^ 1)
@@ -169,7 +169,7 @@ import Testing
         let records = (0..<100).map { record("big.example.org", .a, "192.0.2.\($0)") }
         try await ScriptedUpstream.run { saw in
             guard saw.transport == .udp else { return [saw.message.reply(records)] }
-            // A record is cut in the middle, as some servers do.
+            // Truncate in the middle of a record, as some servers do.
             let whole = saw.message.reply(records, flags: [.response, .truncated], edns: nil)
             return [Array(whole.prefix(333))]
         } _: { upstream in

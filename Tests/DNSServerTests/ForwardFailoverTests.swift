@@ -7,9 +7,9 @@ import Testing
 
 @testable import DNSServer
 
-/// Servers that fail: who is asked next, how often, and what the client is told in the end.
+/// Failover between upstreams, and the error that the client finally gets.
 @Suite struct ForwardFailoverTests {
-    /// For servers that say nothing; long enough for those that do, on a busy machine.
+    /// The timeout for unresponsive servers. It is long enough for working ones on a busy machine.
     private static let patience = Duration.milliseconds(400)
 
     @Test func serverFailureIsAskedOnceAgainAndPassedOn() async throws {
@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    /// Kinds of servers that send the question on to the next one.
+    /// Kinds of upstream failure that cause failover to the next server.
     enum Fault: String, CaseIterable, Sendable {
         case servFail, refused, notAuth, referral, otherName, silence
 
@@ -49,10 +49,10 @@ import Testing
             }
         }
 
-        /// Queries that a server of this kind gets before the next one does.
+        /// The number of queries that such a server gets before the next one is tried.
         var tries: Int { self == .servFail ? 2 : 1 }
 
-        /// What a client is told when there are only servers of this kind.
+        /// The client's result if all servers fail this way.
         var verdict: ForwardOutcome {
             switch self {
             case .servFail: .failure(.servFail, nil)
@@ -123,7 +123,7 @@ import Testing
         }
     }
 
-    /// The defaults, with servers that are all silent: milliseconds of each try.
+    /// The timeout of each attempt in milliseconds, with default settings and no server responding.
     @Test(arguments: [
         (1, [2000, 2000]), (2, [1500, 1500, 1500]), (3, [1125, 1125, 1125, 1125]), (8, Array(repeating: 500, count: 9)),
     ])

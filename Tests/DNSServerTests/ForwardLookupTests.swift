@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Lookups for this server's own chains and targets.
+/// Internal lookups of external aliases and targets.
 @Suite struct ForwardLookupTests {
     private static func run(
         _ script: @escaping ScriptedUpstream.Script, _ body: (Forwarder, ScriptedUpstream) async throws -> Void

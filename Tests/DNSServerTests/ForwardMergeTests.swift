@@ -4,7 +4,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Equal questions under way are asked once; the bounds on what is under way.
+/// Coalescing of identical queries, and the limits on queries in flight.
 @Suite struct ForwardMergeTests {
     @Test func equalQuestionsAreAskedOnce() async throws {
         try await ScriptedUpstream.run(isOpen: false) {

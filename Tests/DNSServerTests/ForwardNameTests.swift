@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Names that are answered here instead of by others.
+/// Names that are answered locally instead of being forwarded.
 @Suite struct ForwardNameTests {
     private static let nothing: ScriptedUpstream.Script = { [$0.message.reply(authorities: [soa(".")])] }
 
@@ -73,7 +73,7 @@ import Testing
         #expect(texts == ["1.0.0.127.in-addr.arpa. PTR r1.redis.skydns.local."])
     }
 
-    /// What is said when there are only servers elsewhere; nil: they are asked.
+    /// The expected RCODE when all upstreams are public, or nil if the query is forwarded.
     @Test(arguments: [
         ("7.1.168.192.in-addr.arpa", RRType.ptr, RCODE?.some(.nxDomain)),
         ("lb._dns-sd._udp.0.0.0.10.in-addr.arpa", .ptr, .nxDomain),
@@ -89,7 +89,7 @@ import Testing
     ])
     func namesOfThisSiteAreNotForServersElsewhere(_ name: String, _ type: RRType, _ rcode: RCODE?) throws {
         let elsewhere = try SocketAddress(ipAddress: "192.0.2.53", port: 53)
-        // Nobody is asked by this.
+        // `cachedAnswer` sends no packets.
         switch forwarder(to: [elsewhere]).cachedAnswer(try ClientQuery(name, type).request) {
         case .failure(let said, _): #expect(said == rcode)
         case .message: Issue.record("nobody can have answered")

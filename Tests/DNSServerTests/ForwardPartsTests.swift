@@ -6,7 +6,7 @@ import Testing
 
 @testable import DNSServer
 
-/// The cache as a map, against a plain list.
+/// Compares the LRU cache with a simple list model.
 @Suite struct AnswerCacheTests {
     private static func key(_ number: Int) -> QuestionKey {
         QuestionKey(question: [1, UInt8(number), 0, 0, 1, 0, 1], dnssecOK: false, checkingDisabled: false)
@@ -66,7 +66,7 @@ import Testing
                 checkingDisabled: checkingDisabled)
         }
         #expect(try key("WWW.example", 1) == key("www.EXAMPLE", 1))
-        // 0x41 and 0x61 are letters as octets of a name, not of a type.
+        // 0x41 and 0x61 are equal in a name but not in a type.
         #expect(try key("www.example", 0x41) != key("www.example", 0x61))
         #expect(try key("www.example", 1) != key("www.example", 1, dnssecOK: true))
         #expect(try key("www.example", 1, dnssecOK: true) != key("www.example", 1, checkingDisabled: true))
@@ -74,7 +74,7 @@ import Testing
     }
 }
 
-/// The order in which servers are asked.
+/// The order in which upstreams are tried.
 @Suite struct UpstreamOrderTests {
     @Test func sequentialIsTheOrderGiven() {
         var order = UpstreamOrder(count: 3, policy: .sequential, holdDown: .seconds(10))
@@ -118,7 +118,7 @@ import Testing
     }
 }
 
-/// Leaving this server itself out of its upstream servers.
+/// Excluding this server's own addresses from its upstreams.
 @Suite struct ForwardToSelfTests {
     private static func address(_ text: String) throws -> SocketAddress {
         let colon = try #require(text.lastIndex(of: ":"))
@@ -217,7 +217,7 @@ import Testing
     }
 }
 
-/// Any octets from upstream: judged, never a trap.
+/// Arbitrary bytes from an upstream must never cause a trap.
 @Suite struct ForwardFuzzTests {
     @Test func mutatedAnswersNeverTrap() throws {
         var random = SeededRandom.fromEnvironment()

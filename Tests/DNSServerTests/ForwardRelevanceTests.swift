@@ -4,10 +4,10 @@ import Testing
 
 @testable import DNSServer
 
-/// What of an upstream server's message reaches the client.
+/// Which records of an upstream response reach the client.
 @Suite struct ForwardRelevanceTests {
     private static let evil = "6.6.6.6"
-    /// Any sound RRSIG: covers, signer.
+    /// Returns a well-formed RRSIG for the given type and signer.
     private static func signature(_ owner: String, _ type: RRType, signer: String) -> ResourceRecord {
         record(owner, .rrsig, "\(type) 13 2 300 20300101000000 20200101000000 1 \(signer) AAAA")
     }
@@ -170,7 +170,7 @@ import Testing
     }
 }
 
-/// Answers put into the client's form.
+/// Encoding a forwarded response for a client.
 @Suite struct ForwardedAnswerTests {
     private static func answer(answers: Int, authorities: Int) throws -> ForwardedAnswer {
         let name = try DomainName("www.example.org")

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Servers that are replaced, asked as resolv.conf says, or slower than clients wait.
+/// Replacing upstreams, resolv.conf options, and upstreams that are slower than the client's timeout.
 @Suite struct ForwardServersTests {
     private static let client = ClientQuery("www.example.org").with { $0.edns = EDNS() }
 
@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    /// How often a server is asked that always says the same.
+    /// The number of queries sent to a server that always returns the same RCODE.
     @Test(arguments: [
         (Int?.none, RCODE.servFail, 2), (1, .servFail, 1), (3, .servFail, 3), (3, .refused, 1), (3, .noError, 1),
     ])
@@ -123,7 +123,7 @@ import Testing
         #expect(ResolvConf.parse(text).upstreams(policy: nil).servers == [own])
     }
 
-    /// RFC 8767 §4: seven days, where no setting says otherwise.
+    /// The default maximum is seven days (RFC 8767 §4).
     @Test func longTTLsOfStubServersAreCut() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address(ttl: 0x7fff_ffff)]

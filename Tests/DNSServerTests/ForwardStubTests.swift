@@ -6,14 +6,14 @@ import Testing
 
 @testable import DNSServer
 
-/// Stub zones: which names, and how their servers are asked.
+/// Matching and querying stub zones.
 @Suite struct ForwardStubTests {
     private static func zone(_ name: String, _ servers: [SocketAddress]) throws -> StubZone {
         let name = try OwnerName(name)
         return try #require(StubZones([name: servers]).match(name))
     }
 
-    /// Asks the first server first.
+    /// Always starts at the first server.
     private static let inOrder = ForwarderRandom { 0 }
 
     @Test(arguments: [

@@ -9,19 +9,19 @@ import Testing
 
 @testable import DNSServer
 
-/// A query as the scripted server got it.
+/// A query received by the scripted server.
 struct UpstreamSaw: Sendable {
     let message: Message
     let transport: DNSTransport
     /// The client's port.
     let port: Int
-    /// How many queries of this server came before it.
+    /// The number of queries that the server received before this one.
     let ordinal: Int
 }
 
-/// A DNS server on a port that the kernel chose, UDP and TCP, that sends what its script says.
+/// A UDP and TCP DNS server on an ephemeral port whose responses come from a script.
 ///
-/// While it is held (`isOpen` false) replies are kept back; `open()` sends them.
+/// While it is on hold (`isOpen` is false), responses are queued until `open()` is called.
 final class ScriptedUpstream: Sendable {
     typealias Script = @Sendable (UpstreamSaw) -> [[UInt8]]
 
@@ -74,7 +74,7 @@ final class ScriptedUpstream: Sendable {
     var seen: [UpstreamSaw] { state.values.withLock { $0.seen } }
     var count: Int { seen.count }
 
-    /// Keeps further replies back.
+    /// Queues further responses until `open()` is called.
     func hold() { state.values.withLock { $0.isOpen = false } }
 
     func open() {
@@ -105,7 +105,7 @@ final class ScriptedUpstream: Sendable {
 
     private static func start(_ state: SharedState) async throws -> ScriptedUpstream {
         let group = MultiThreadedEventLoopGroup.singleton
-        // The port that UDP gets may be taken for TCP; another one is tried then.
+        // The UDP port may be in use for TCP, so retry with another.
         for _ in 0..<50 {
             let udp = try await DatagramBootstrap(group: group)
                 .channelInitializer { channel in
@@ -161,7 +161,7 @@ final class ScriptedUpstream: Sendable {
     }
 }
 
-/// A port of this machine on which nobody listens.
+/// Returns a loopback address on which nothing is listening.
 func closedPort() async throws -> SocketAddress {
     let channel = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
         .bind(host: "127.0.0.1", port: 0).get()
@@ -170,7 +170,7 @@ func closedPort() async throws -> SocketAddress {
     return address
 }
 
-/// A forwarder to `upstreams` in their order whose time limits suit a test: `patience` per try.
+/// Creates a sequential forwarder with test timeouts. `patience` is the timeout per attempt.
 func forwarder(
     to upstreams: [SocketAddress], clock: VirtualClock = VirtualClock(),
     patience: Duration = .seconds(20), random: ForwarderRandom = .system,
@@ -220,7 +220,7 @@ struct ClientQuery {
 }
 
 extension ForwardOutcome {
-    /// The answer, which must parse and be one.
+    /// Returns the parsed response, and fails the test if there is none.
     func message(_ location: SourceLocation = #_sourceLocation) throws -> Message {
         guard case .message(let octets) = self else {
             Issue.record("no message but \(self)", sourceLocation: location)
@@ -231,13 +231,13 @@ extension ForwardOutcome {
 }
 
 extension Forwarder {
-    /// Asks as a client does and expects the usual answer.
+    /// Forwards a query and expects the default address, 192.0.2.1.
     func expectAddress(_ query: ClientQuery, _ location: SourceLocation = #_sourceLocation) async throws {
         let answer = try await ask(query, location)
         #expect(answer.addresses == ["192.0.2.1"], sourceLocation: location)
     }
 
-    /// Asks as a client does and expects the answer's and authority's records to have these TTLs.
+    /// Forwards a query and expects these TTLs in the answer and authority sections.
     func expectTTLs(
         _ query: ClientQuery, _ ttls: [UInt32], _ location: SourceLocation = #_sourceLocation
     ) async throws {
@@ -245,17 +245,17 @@ extension Forwarder {
         #expect(answer.ttls == ttls, sourceLocation: location)
     }
 
-    /// Asks as a client does and reads the answer.
+    /// Forwards a query and parses the response.
     func ask(_ query: ClientQuery, _ location: SourceLocation = #_sourceLocation) async throws -> Message {
         try await forward(try query.request).message(location)
     }
 }
 
 extension Message {
-    /// The first question's name, folded, as text.
+    /// The first question's name as lowercased text.
     var name: String { questions.first.map { "\($0.name.folded)" } ?? "" }
 
-    /// An answer to this query.
+    /// Builds a response to this query.
     func reply(
         _ answers: [ResourceRecord] = [], authorities: [ResourceRecord] = [], additionals: [ResourceRecord] = [],
         rcode: RCODE = .noError, flags: MessageFlags = [.response, .recursionDesired, .recursionAvailable],
@@ -270,12 +270,12 @@ extension Message {
         return writer.finish()
     }
 
-    /// The usual answer: one address for the name asked for.
+    /// Builds the default response: one A record for the query name.
     func address(ttl: UInt32 = 300, _ text: String = "192.0.2.1") -> [UInt8] {
         reply([record(questions.first.map { "\($0.name)" } ?? ".", .a, ttl: ttl, text)])
     }
 
-    /// The TTLs of answer and authority section.
+    /// The TTLs of the answer and authority sections.
     var ttls: [UInt32] { (answers + authorities).map(\.ttl) }
 
     /// The addresses of the answer section as text.
@@ -284,7 +284,7 @@ extension Message {
     }
 }
 
-/// A record from presentation text; a mistyped one fails the test.
+/// Parses a record from presentation format. Invalid text fails the test.
 func record(_ owner: String, _ type: RRType, ttl: UInt32 = 300, _ text: String) -> ResourceRecord {
     do {
         return ResourceRecord(

@@ -8,9 +8,9 @@ import Testing
 
 @testable import DNSServer
 
-/// Answers that leave together reach whoever asked, each by itself and whole.
+/// Responses that are sent as segments of one message reach the right client as separate, complete datagrams.
 @Suite(.serialized) struct JoinedAnswerTests {
-    /// A client with a port of its own, which takes answers from where it asked alone.
+    /// A client with a connected socket, which accepts responses only from the address that it queried.
     private struct Client {
         let descriptor: Int32
         let questions: [ClientQuery]
@@ -31,7 +31,7 @@ import Testing
             }
         }
 
-        /// Takes as many answers as there were questions: each has its own, with all records.
+        /// Expects one complete response for each query.
         func expectAnswers() throws {
             var open = Dictionary(uniqueKeysWithValues: questions.map { ($0.id, $0) })
             var octets = [UInt8](repeating: 0, count: 65_536)
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    /// Sends all questions, and only then starts a thread that answers them, so that they come in one batch.
+    /// Sends all queries before starting the worker, so that they arrive in one batch.
     private static func withWorker(
         _ socket: DatagramSocket, _ clients: [Client], _ body: (UDPWorker) async throws -> Void
     ) async throws {
@@ -107,7 +107,7 @@ import Testing
     }
 
     @Test(
-        "Each client gets its answers, from the address that it asked",
+        "Each client gets its responses from the address that it queried",
         arguments: [
             ("127.0.0.1", ["127.0.0.1", "127.0.0.1"]), ("::1", ["::1", "::1"]),
             ("0.0.0.0", ["127.0.0.1", "127.0.0.2", "127.0.0.2"]),
@@ -123,7 +123,7 @@ import Testing
         }
     }
 
-    @Test("Who asks one question from each port gets one message for each answer")
+    @Test("Responses to different client ports are not joined")
     func single() async throws {
         let socket = try Self.server("127.0.0.1")
         let clients = try Self.clients(socket, [String](repeating: "127.0.0.1", count: 40), each: 1)
@@ -133,10 +133,10 @@ import Testing
         }
     }
 
-    @Test("Where the kernel joins nothing, every answer leaves by itself, and it is not asked again soon")
+    @Test("If the kernel rejects segmentation, responses are sent individually and it is not retried soon")
     func refused() async throws {
         let socket = try Self.server("127.0.0.1")
-        // The kernel makes no segments without checksums.
+        // The kernel refuses segmentation when checksums are disabled.
         var isOff: Int32 = 1
         #expect(unsafe setsockopt(socket.descriptor, SOL_SOCKET, SO_NO_CHECK, &isOff, 4) == 0)
         let clients = try Self.clients(socket, ["127.0.0.1", "127.0.0.1"], each: 20)
@@ -150,7 +150,7 @@ import Testing
         }
     }
 
-    @Test("Answers longer than the path's MTU leave by themselves, shorter ones together", .enabled(if: geteuid() == 0))
+    @Test("Responses longer than the path MTU are sent individually, and shorter ones are joined", .enabled(if: geteuid() == 0))
     func smallMTU() async throws {
         let (socket, clients) = try await Self.onNetwork(mtu: 600) {
             let socket = try Self.server("127.0.0.1")
@@ -163,7 +163,7 @@ import Testing
         }
     }
 
-    /// Makes sockets in a network of their own, which goes with them: on a thread that nobody else uses.
+    /// Creates sockets in a new network namespace, on a dedicated thread. The namespace lives as long as they do.
     private static func onNetwork<Result: Sendable>(
         mtu: Int, _ make: @escaping @Sendable () throws -> Result
     ) async throws -> Result {
@@ -171,7 +171,7 @@ import Testing
             Thread.detachNewThread {
                 continuation.resume(
                     with: Swift.Result {
-                        // SAFETY: `int unshare(int)`; Swift's Glibc module leaves it out.
+                        // SAFETY: the signature is `int unshare(int)`, which Swift's Glibc module does not expose.
                         let unshare = unsafe unsafeBitCast(
                             try #require(dlsym(nil, "unshare")), to: (@convention(c) (Int32) -> Int32).self)
                         let newNetwork: Int32 = 0x4000_0000

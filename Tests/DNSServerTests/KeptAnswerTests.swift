@@ -7,9 +7,9 @@ import Testing
 
 @testable import DNSServer
 
-/// What threads of the DNS answer with that the forwarder's cache holds.
+/// Worker threads serving responses directly from the forwarder's cache.
 @Suite struct KeptAnswerTests {
-    /// The engine of one thread beside a forwarder.
+    /// One worker's engine, connected to a forwarder.
     private struct DNSThread {
         let engine: EngineBox
         let clock: VirtualClock
@@ -32,7 +32,7 @@ import Testing
             self.clock = clock
         }
 
-        /// Nil: others have to.
+        /// Returns nil if the query is deferred.
         func answer(_ query: ClientQuery) throws -> [UInt8]? {
             engine.value.enter(now: clock.now, unixSeconds: 0)
             defer { engine.value.leave() }
@@ -51,7 +51,7 @@ import Testing
         modern.with { $0.edns = EDNS(payloadSize: 1232, dnssecOK: true) },
     ]
 
-    /// What a server says, by name.
+    /// Named upstream responses.
     private static let replies: [(name: String, reply: @Sendable (Message) -> [UInt8])] = [
         ("an address", { $0.address(ttl: 100) }),
         (
@@ -66,7 +66,7 @@ import Testing
         ("no such records", { $0.reply(authorities: [soa("example.org")]) }),
     ]
 
-    @Test("A thread answers octet for octet as the forwarder does", arguments: replies.indices)
+    @Test("A worker's response is byte-identical to the forwarder's", arguments: replies.indices)
     func sameAnswers(_ number: Int) async throws {
         let reply = Self.replies[number].reply
         try await ScriptedUpstream.run {
@@ -86,7 +86,7 @@ import Testing
         }
     }
 
-    @Test("What the cache cannot answer at once, or may not, is left to others")
+    @Test("Queries that the cache cannot or may not answer directly are deferred")
     func others() async throws {
         try await ScriptedUpstream.run { saw in
             let count = saw.message.name == "many.example.org." ? 40 : 1
@@ -114,7 +114,7 @@ import Testing
         }
     }
 
-    @Test("What threads use stays in the cache, and what goes there goes here")
+    @Test("Entries that workers use survive eviction, and evicted entries are no longer served")
     func bounds() async throws {
         try await ScriptedUpstream.run {
             [$0.message.address()]
@@ -135,7 +135,7 @@ import Testing
         }
     }
 
-    @Test("Addresses take turns")
+    @Test("Cached addresses are rotated")
     func turns() async throws {
         try await ScriptedUpstream.run { saw in
             [saw.message.reply((1...3).map { record(saw.message.name, .a, "192.0.2.\($0)") })]
@@ -156,7 +156,7 @@ import Testing
 }
 
 extension Forwarder {
-    /// Asks as a client does and expects addresses that begin with the usual one.
+    /// Forwards a query and expects the first address to be 192.0.2.1.
     fileprivate func expectFirstAddress(_ query: ClientQuery) async throws {
         #expect(try await ask(query).addresses.first == "192.0.2.1")
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import DNSServer
 @testable import RegistryStore
 
-/// Registrations of a catalog that follows a cluster of Kubernetes.
+/// Names of instances from a Kubernetes source.
 struct KubernetesNameTests {
     private func register(_ server: ViewHarness, _ service: String, _ id: String, _ host: UInt32, in place: String)
         throws

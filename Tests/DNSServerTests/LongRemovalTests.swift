@@ -5,9 +5,9 @@ import Testing
 
 @testable import DNSServer
 
-/// The view does long removals when others can write again, also the keys that are being removed.
+/// The view applies large removals after the store's lock is released, so the same keys can be written meanwhile.
 @Suite struct LongRemovalTests {
-    /// Writes when the store is free again, and the view has removed nothing yet.
+    /// An observer that writes after the store is unlocked and before the view has removed anything.
     private final class Meanwhile: RegistryObserver {
         let writes = Mutex<(@Sendable () throws -> Void)?>(nil)
         let errors = Mutex<[any Error]>([])
@@ -55,7 +55,7 @@ import Testing
                 try server.put("\(Self.directory)/i9", #"{"host":"10.9.9.9"}"#)
                 try server.put("\(Self.directory)/i10", #"{"host":"10.9.9.10"}"#)
                 try server.delete("\(Self.directory)/i10")
-                // What is being removed may be answered a moment longer.
+                // An entry that is being removed may still be served briefly.
                 #expect(try server.ask("i11.many.skydns.local", .a).texts == ["i11.many.skydns.local. A 10.0.0.11"])
             }
         }

@@ -4,9 +4,9 @@ import Testing
 
 @testable import DNSServer
 
-/// Answers are composed without the view's lock: how much is looked at under it, and what is published afterwards.
+/// Composing without the view's lock: the limits on tree reads, and revalidation before publishing.
 @Suite struct LookTests {
-    /// What a hold of the lock costs is counted in names, whatever is registered and asked.
+    /// The number of names visited under the lock is limited for any registry and query.
     @Test func looksAreBounded() throws {
         let server = try ViewHarness()
         for number in 0..<9_000 { try server.register("huge", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
@@ -15,7 +15,7 @@ import Testing
         for number in 0..<200 {
             try server.put("/skydns/local/skydns/deep/n\(number)/\(path)", #"{"host":"10.1.0.\#(number)"}"#)
         }
-        // One address of very many registrations.
+        // Many registrations with the same address.
         for number in 0..<5_000 { try server.register("one", "o\(number)", host: .ipv4(0x0A02_0001)) }
         for name in ["huge", "deep", "one", "*.huge", "*.deep", "any.any", "_huge._tcp", "_services._dns-sd._udp"] {
             for type in [RRType.a, .srv, .ptr, .any] {
@@ -26,7 +26,7 @@ import Testing
         #expect(reverse.flags.contains(.truncated) && reverse.answers.count > 1_000)
         #expect(server.view.greatestLook > ViewTree.sampleMembers)
         #expect(server.view.greatestLook <= ViewTree.namesAtOnce)
-        // Each part is honest about it, and the next one goes on.
+        // Each sample sets TC, and the next one continues after it.
         var seen: Set<[UInt8]> = []
         for _ in 0..<4 {
             let answer = try server.ask("deep.skydns.local", .a, tcp: true)
@@ -41,13 +41,13 @@ import Testing
         case none, elsewhere, sameName, below, comesAndGoes, zones
     }
 
-    /// By name, which changes do not matter to its answer.
+    /// For each name, the changes that don't invalidate its response.
     private static let harmless: [(String, [Change])] = [
         ("web", [.none, .elsewhere]), ("alias", [.none]),
         ("txt", [.none, .elsewhere, .sameName, .below, .comesAndGoes]),
     ]
 
-    /// Whether an answer is published when something changes between its first look and its end.
+    /// Checks whether a response is published when a change occurs while it is being composed.
     @Test(arguments: harmless) func onlyWhatHoldsIsPublished(host: String, published: [Change]) throws {
         for change in Change.allCases {
             let server = try ViewHarness()
@@ -71,14 +71,14 @@ import Testing
                 }
             }
             #expect(wasPublished == published.contains(change), "\(host), \(change)")
-            // Whoever asks next gets what there is now.
+            // The next query sees the current data.
             let count = change == .below || change == .sameName ? 2 : 1
             #expect(try server.ask("web.skydns.local", .a).answers.count == count, "\(host), \(change)")
             #expect(server.view.faults() == [])
         }
     }
 
-    /// Composes an answer with something done between the looks and the end. Whether it was published.
+    /// Composes a response, runs `meanwhile` before publishing, and returns whether it was published.
     private func compose(_ name: String, _ server: ViewHarness, meanwhile: () throws -> Void) throws -> Bool {
         let view = server.view
         server.engine.value.enter(now: server.time.milliseconds, unixSeconds: 0)

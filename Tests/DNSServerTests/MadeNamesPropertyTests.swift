@@ -5,10 +5,10 @@ import Testing
 
 @testable import DNSServer
 
-/// Who has a name, against a plain model: registrations and keys come and go in any order, and what counts is only what
-/// is there in the end.
+/// Compares the ownership of derived names with a model. It must depend only on the current registrations, not on their
+/// order.
 @Suite struct MadeNamesPropertyTests {
-    /// What is registered: the texts from the leaf up to the domain, and the address that tells it from others.
+    /// A registration: its labels from the leaf up to the domain, and a number that identifies its address.
     private struct Known: Hashable {
         let path: [String]
         let isKey: Bool
@@ -35,8 +35,8 @@ import Testing
     private static let ids = ["a-1", "a:1", "a_1", "a.1", "-"]
     private static let asked = ["web-api", "web_api", "xn--1lqs71d"]
 
-    /// The addresses that may be at a name: of those who bear it exactly, all; else of one of those whose label it is;
-    /// else of one whose host name it is.
+    /// Returns the valid address sets for a name: all exact matches, or else those of one DNS label match, or else of
+    /// one host name match.
     private static func owners(_ name: [String], _ known: some Collection<Known>) -> [Set<UInt32>] {
         let there = known.map { (texts: Array($0.path.suffix(name.count)), number: $0.number) }
         let exact = there.filter { $0.texts == name }
@@ -68,7 +68,7 @@ import Testing
             } else {
                 number += 1
                 let isKey = random.oneIn(3)
-                // An id of a registration is one instance, whatever its service.
+                // An instance ID is unique across services.
                 let id = Self.ids[random.below(Self.ids.count)]
                 let folder = (isKey ? Self.folders : Self.services).randomElement(using: &random) ?? ""
                 let next = Known(path: [id, folder], isKey: isKey, number: number)
@@ -87,7 +87,7 @@ import Testing
             try #require(server.view.faults() == [], "round \(round), step \(step)")
         }
         if !known.isEmpty { try MadeNamesTests.checkTargets(server, "skydns.local", .srv) }
-        // Another server that learns the same in another order says the same.
+        // A server that sees the same registrations in another order must agree.
         let other = try ViewHarness()
         for next in known.shuffled(using: &random) { try next.add(to: other) }
         for name in names {

@@ -5,9 +5,9 @@ import Testing
 
 @testable import DNSServer
 
-/// The names that the server makes up where the original ones are of no use to clients.
+/// Names derived for registrations whose original names clients cannot use.
 @Suite struct MadeNamesTests {
-    /// Letters, digits, hyphens between them, dots: what every resolver takes for a host.
+    /// Whether a name consists only of letters, digits, inner hyphens and dots.
     static func isHostName(_ name: String) -> Bool {
         name.split(separator: ".").allSatisfy { label in
             label.first != "-" && label.last != "-" && label.count <= 63
@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    /// The targets of an answer. Each must be a host name that leads to the address beside it.
+    /// Returns a response's targets, checking that each is a host name that resolves to its additional address.
     @discardableResult
     static func checkTargets(
         _ server: ViewHarness, _ name: String, _ type: RRType, source: SourceLocation = #_sourceLocation
@@ -33,7 +33,7 @@ import Testing
         }
     }
 
-    /// Keys as Registrator writes them, and others that no host name can be.
+    /// Keys in Registrator's format, and others that are not valid host names.
     @Test(arguments: [
         ("hello/node1:web_1:80", "node1-web-1-80.hello", ["node1:web_1:80.hello", "node1-web_1-80.hello"]),
         ("my_app/a", "a.my-app", ["a.my_app", "my_app", "my-app"]), ("web/UP", "UP.web", ["up.web"]),
@@ -115,7 +115,7 @@ import Testing
         #expect(try addresses("web-api") == [], "the name stays reserved")
         server.view.expireReservations(now: .max)
         #expect(try addresses("web-api") == ["1"])
-        // A key bears its name as well.
+        // A key also counts as an exact match.
         try server.put("/skydns/local/skydns/web-api/k", #"{"host":"0.0.0.3"}"#)
         #expect(try addresses("web-api") == ["3"])
         try server.delete("/skydns/local/skydns/web-api/k")
@@ -124,14 +124,14 @@ import Testing
         #expect(server.view.counts.names == 1 && server.view.faults() == [])
     }
 
-    /// What was taken is freed after every so many changes, so at any step of one: AddressSanitizer watches.
+    /// Retired nodes are freed periodically, so this can happen at any step of a change. AddressSanitizer checks it.
     @Test func aNameMayChangeHandsForEver() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/web_api/a", #"{"host":"10.0.0.1"}"#)
         var random = SeededRandom(seed: 1)
         for _ in 0..<1000 {
             try server.put("/skydns/local/skydns/web-api/b", #"{"host":"10.0.0.2"}"#)
-            // Answers are freed as well, so that the steps shift.
+            // Retire a varying number of responses too, to shift the step at which reclamation runs.
             for name in ["web-api", "web_api", "b.web-api"].prefix(random.below(4)) {
                 _ = try server.ask(name + ".skydns.local", .a)
             }
@@ -149,7 +149,7 @@ import Testing
         #expect(try server.ask("xn--1lqs71d.skydns.local", .a).texts == ["xn--1lqs71d.skydns.local. A 0.0.0.1"])
         #expect(try server.ask("xn--pssu33l.skydns.local", .a).texts == ["xn--pssu33l.skydns.local. A 0.0.0.2"])
         #expect(try server.ask("-.skydns.local", .a).rcode == .nxDomain)
-        // Whoever knows no A-labels finds what is left, while nobody has that name.
+        // The ASCII fallback resolves unless a service has exactly that name.
         try server.register("größe", "c", host: .ipv4(3))
         #expect(try server.ask("xn--gre-6ka8i.skydns.local", .a).answers.count == 1)
         #expect(try server.ask("gr-e.skydns.local", .a).texts == ["gr-e.skydns.local. A 0.0.0.3"])

@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// The memory of names: `ViewPropertyTests` drives it through the tree, these by itself.
+/// Tests of the name allocator. `ViewPropertyTests` also exercises it through the tree.
 @Suite struct NamePagesTests {
     @safe private struct Owned {
         let block: RawBlock
@@ -13,12 +13,12 @@ import Testing
         let mark: UInt8
     }
 
-    @Test("Blocks are zeroed, aligned and nobody else's, whatever comes and goes")
+    @Test("Blocks are zeroed, aligned and never overlap under random allocation and freeing")
     func blocks() throws {
         var random = SeededRandom(test: "NamePagesTests.blocks")
         let pages = NamePages()
         var owned: [Owned] = []
-        // Grows, shrinks to nothing, and grows again, so that pages change their size.
+        // Grow, shrink to nothing and grow again, so that pages are reused for other block sizes.
         for most in [5_000, 0, 1_000, 10, 5_000, 0] {
             let isGrowing = owned.count < most
             while owned.count != most {
@@ -42,11 +42,11 @@ import Testing
         }
     }
 
-    @Test("Names of most registrations take 32 octets, and are found by what others end with too")
+    @Test("Names that share a suffix node are matched by their full name")
     func names() throws {
         let server = try ViewHarness()
         let (long, tail) = (String(repeating: "n", count: 60), "web.skydns.local")
-        // The second one lies below a name that was registered before, and so is short itself.
+        // `web/a` is a short node itself, so `web/a/b` must use a suffix further up.
         for (key, address) in [("web/a", 1), ("web/a/b", 2), ("web/a/\(long)", 3), ("web", 4)] {
             try server.put("/skydns/local/skydns/\(key)", #"{"host":"10.0.0.\#(address)"}"#)
         }
@@ -60,20 +60,20 @@ import Testing
         #expect(server.view.faults() == [])
     }
 
-    @Test("Names that are longer than any of the DNS come and go")
+    @Test("Names longer than the DNS allows can be added and removed")
     func longNames() throws {
         let server = try ViewHarness()
         let lengths = [1, 60, 64, 100, 190, 230]
         for service in lengths {
             for id in lengths {
-                // An id is one instance's alone.
+                // Instance IDs must be unique.
                 try server.register(
                     String(repeating: "s", count: service), "\(service)" + String(repeating: "i", count: id),
                     host: .ipv4(0x0A00_0001),
                     tags: [String(repeating: "t", count: id), String(repeating: "ü", count: 90)])
             }
         }
-        // Enough others for the table of names to grow meanwhile.
+        // Add enough other names to make the table grow.
         for number in 0..<2_000 { try server.register("web", "i\(number)", host: .ipv4(0x0A00_0002)) }
         #expect(server.view.faults() == [])
         #expect(try server.ask("1i.s.skydns.local", .a).answers.count == 1)

@@ -3,7 +3,7 @@ import DNSWire
 import NIOCore
 import Testing
 
-/// One server asked by those who are no forwarder.
+/// The `NameServer` client.
 @Suite(.timeLimit(.minutes(1))) struct NameServerTests {
     private static func question() throws -> Question { Question(name: try DomainName("www.example.org"), type: .a) }
 

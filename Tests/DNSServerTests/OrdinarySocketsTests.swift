@@ -3,7 +3,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Where an interface is asked past the kernel.
+/// The endpoints that AF_XDP serves on an interface.
 @Suite struct OrdinarySocketsTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let listeners: [String]
@@ -15,7 +15,7 @@ import Testing
     static let own = ["192.0.2.1", "2001:db8::1", "127.0.0.1"]
 
     @Test(
-        "Clients ask the listeners' own addresses, and those of the interface for a wildcard",
+        "The endpoints are the listeners' addresses, or the interface's addresses for a wildcard",
         arguments: [
             Case(listeners: ["::"], places: ["192.0.2.1", "2001:db8::1"]),
             Case(listeners: ["0.0.0.0"], places: ["192.0.2.1"]),

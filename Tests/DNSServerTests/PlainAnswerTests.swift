@@ -6,9 +6,9 @@ import Testing
 
 @testable import DNSServer
 
-/// The short way of plain registrations (`Resolver.plainAnswer`) beside the long one, which whoever asks why gets.
+/// Compares the fast path (`Resolver.plainAnswer`) with the general path, which explanations use.
 @Suite struct PlainAnswerTests {
-    /// Instances of a service, with the words that differ from one to the next.
+    /// Returns an instance's JSON value. `more` supplies extra fields.
     private static func value(_ number: Int, _ more: (Int) -> String) -> String {
         #"{"host":"10.0.\#(number >> 8).\#(number & 255)","port":\#(8000 + number)\#(more(number))}"#
     }
@@ -21,7 +21,7 @@ import Testing
     }
 
     @Test(
-        "Both ways come to the same answer",
+        "The fast path and the general path give the same response",
         arguments: [
             (1, "web", plain), (2, "web", plain), (3, "web", weighed), (50, "web", weighed), (50, "web", preferred),
             (9, "web", grouped), (7, "Web_1", weighed), (400, "web", plain), (1000, "web", weighed),
@@ -40,10 +40,10 @@ import Testing
                 let notes = AnswerNotes(
                     try DomainName(question).folded.wire, domains: harness.view.domains,
                     made: harness.view.names.made, tenant: 0)
-                // In this order: what is composed anew is published.
+                // The order matters, because the general path caches its response.
                 let short = try harness.ask(question, type, edns: 4096, tcp: true)
                 let long = try harness.ask(question, type, edns: 4096, tcp: true, notes: notes)
-                // Of more than 1,000 each answer may show others.
+                // Above 1,000 members, each response may be a different sample.
                 guard count <= 1000 else {
                     #expect(short.answers.count == long.answers.count)
                     continue
@@ -59,7 +59,7 @@ import Testing
         records.map { "\($0.ttl) \(ViewHarness.text($0))" }.sorted()
     }
 
-    @Test("An address that two registrations have is there once")
+    @Test("An address shared by two registrations appears once")
     func shared() throws {
         let harness = try ViewHarness()
         for name in ["a", "b"] {
@@ -71,7 +71,7 @@ import Testing
     }
 
     @Test(
-        "Where one registration changes, its name is answered as before, and composed again only if it has more to say",
+        "Updating a sole registration recomposes its response only if it is no longer plain",
         arguments: [
             (#"{"host":"10.0.0.2","port":80}"#, nil, true), (#"{"host":"10.0.0.1","port":81}"#, nil, true),
             (#"{"host":"10.0.0.1","port":80,"ttl":9,"priority":3,"weight":5}"#, nil, true),
@@ -88,7 +88,7 @@ import Testing
         try harness.put(key, value, leaseSeconds: leaseSeconds)
         let fresh = try ViewHarness()
         try fresh.put(key, value, leaseSeconds: leaseSeconds)
-        // A name of others is not there to be asked for.
+        // An external host cannot be resolved here.
         for type in value.contains("other") ? [.srv] : [RRType.a, .srv, .a] {
             let (answer, expected) = (try? harness.ask(name, type, edns: 1232), try? fresh.ask(name, type, edns: 1232))
             #expect(answer?.octets == expected?.octets)
@@ -100,7 +100,7 @@ import Testing
         #expect(harness.view.answerMemory.octets == harness.view.answerOctetsFound && harness.view.faults().isEmpty)
     }
 
-    @Test("What a changed registration is answered with goes by the settings and zone files of now")
+    @Test("An updated registration's response uses the current settings and zone files")
     func renewedLater() throws {
         let harness = try ViewHarness()
         let (key, name) = ("/skydns/local/skydns/web/a", "a.web.skydns.local")
@@ -123,13 +123,13 @@ import Testing
         #expect(try harness.ask(name, .txt).answers.count == 1)
     }
 
-    /// What names with many registrations had before is used again: see `KnownMembers`.
-    @Test("After any change the answers have all members and no others")
+    /// Exercises the cached member lists in `KnownMembers`.
+    @Test("Responses contain exactly the current members after any change")
     func changes() throws {
         var random = SeededRandom(test: "PlainAnswerTests.changes")
         let steps = ProcessInfo.processInfo.environment["REGDNS_VIEW_STEPS"].flatMap { Int($0) } ?? 100_000
         let harness = try ViewHarness()
-        /// By service and instance, with an address that nobody has had.
+        /// The expected address of each instance by service. Addresses are never reused.
         var members: [String: [Int: Int]] = ["a": [:], "b.a": [:], "c": [:]]
         var address = 0
         for step in 0..<max(100, steps / 500) {
@@ -160,18 +160,18 @@ import Testing
         }
     }
 
-    /// The last three octets of all addresses.
+    /// Returns the last three bytes of each address as a number, sorted.
     private static func addresses(_ records: [ResourceRecord]) -> [Int] {
         records.map { $0.rdata.suffix(3).reduce(0) { $0 << 8 | Int($1) } }.sorted()
     }
 
-    @Test("An answer to a wildcard is kept until something below its name changes", arguments: ["any", "*", "ANY"])
+    @Test("A wildcard response is cached until something below its base changes", arguments: ["any", "*", "ANY"])
     func wildcard(label: String) throws {
         let harness = try ViewHarness()
         for number in 0..<3 {
             try harness.put("/skydns/local/skydns/web/i\(number)", #"{"host":"10.0.0.\#(number)","port":80}"#)
         }
-        /// What is asked, and how many answers have been composed then.
+        /// Sends a query and returns the number of responses composed so far.
         func composed(_ type: RRType = .a, answers: Int) throws -> UInt64 {
             #expect(try harness.ask("\(label).web.skydns.local", type).answers.count == answers)
             return harness.engine.value.counters.composed
@@ -186,11 +186,11 @@ import Testing
         #expect(try composed(answers: 3) == first + 2)
         #expect(try composed(.srv, answers: 3) == first + 3)
         #expect(try composed(.srv, answers: 3) == first + 3)
-        // One that the short way does not know.
+        // Add a registration that is not plain.
         try harness.put("/skydns/local/skydns/web/i5", #"{"host":"10.0.0.5","text":"t"}"#)
         #expect(try composed(answers: 4) == first + 4)
         #expect(try composed(answers: 4) == first + 4)
-        // Nobody finds it by a type that no question has.
+        // The pseudo-types don't expose the cached wildcard response.
         for type in [RRType.tkey, .tsig, .mailb, .maila] {
             #expect(try harness.ask("web.skydns.local", type).answers.isEmpty)
         }
@@ -201,7 +201,7 @@ import Testing
     }
 
     @Test(
-        "Whatever changes what there is to say changes all answers about a service",
+        "Status, expiry, tag and configuration changes update all responses for a service",
         arguments: ["web", "any.web", "*.web"])
     func otherChanges(name: String) throws {
         let harness = try ViewHarness()
@@ -224,7 +224,7 @@ import Testing
         #expect(try answers("\(name).blue").count == 1 && answers(name).count == 8)
         try harness.register("web", "i2", host: .ipv4(0x0A00_0002), leaseSeconds: 1000)
         #expect(try answers("\(name).blue").isEmpty && answers(name).count == 8)
-        // Without a lease and a TTL of its own the configuration says how long it holds.
+        // Without a lease or its own TTL, a record gets the configured TTL.
         try harness.put("/skydns/local/skydns/web/i3", #"{"host":"10.0.0.3"}"#)
         #expect(try answers(name).allSatisfy { $0.ttl > 60 })
         var configuration = harness.view.configuration

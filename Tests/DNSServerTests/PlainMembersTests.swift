@@ -6,11 +6,11 @@ import Testing
 
 @testable import DNSServer
 
-/// Services whose instances change all the time: what is known of their members follows the changes alone.
+/// Incremental updates of the cached member lists under constant change.
 @Suite struct PlainMembersTests {
     private static let steps = ProcessInfo.processInfo.environment["REGDNS_VIEW_STEPS"].flatMap { Int($0) } ?? 100_000
 
-    /// A service of two tenants, and what is below it, under random changes.
+    /// A service in two tenants, and its subtree, under random changes.
     private struct Run {
         let server: ViewHarness
         let size: Int
@@ -26,7 +26,7 @@ import Testing
         }
 
         private mutating func put(_ name: String, more: String = "", lease: Int64? = nil, isBlue: Bool = false) throws {
-            // Most addresses are nobody else's, and at first all are.
+            // Addresses are unique initially and rarely repeat afterwards.
             if address < size || !random.oneIn(300) { address += 1 }
             let host = "10.\(address >> 16 & 255).\(address >> 8 & 255).\(address & 255)"
             try server.put(
@@ -43,17 +43,17 @@ import Testing
             case 7: try put(name, more: #","weight":\#(random.below(9)),"ttl":\#(random.below(9))"#)
             case 8..<10: try server.delete("/skydns/local/skydns/web/\(name)")
             case 10:
-                // As another name, and the last one again.
+                // Replace the instance with one of another name, which reuses its node.
                 try server.delete("/skydns/local/skydns/web/\(name)")
                 try put("new-\(name)")
             case 11: try server.delete("/skydns/local/skydns/web/new-\(name)")
             case 12: try put(name, isBlue: true)
             case 13:
-                // `a-b` is the host name of `A_b`, until somebody bears it.
+                // `a-b` is the derived host name of `A_b`, unless a key has exactly that name.
                 let name = ["A_b", "a-b", "deep/i1", "deep/i2", "i1/deep"][random.below(5)]
                 if random.oneIn(2) { try put(name) } else { try server.delete("/skydns/local/skydns/web/\(name)") }
             case 14:
-                // At one name with another one, and no plain one: neither stays for long.
+                // Add a second entry at the name, or one that is not plain. Both expire soon.
                 if random.oneIn(2) {
                     try server.register("web", name, host: .ipv4(0x0B00_0000 | UInt32(address)), leaseSeconds: 2)
                 } else {
@@ -63,7 +63,7 @@ import Testing
             }
         }
 
-        /// What is known is what there is, in the same order.
+        /// Checks that the cached member lists match a full scan, including their order.
         func fault() throws -> String? {
             for name in ["web", "blue", "web.blue", "deep.web", "i1.web"] {
                 guard let node = server.view.table.find(try DomainName("\(name).skydns.local").folded.wire) else {
@@ -90,7 +90,7 @@ import Testing
             return nil
         }
 
-        /// The short way and the long one come to the same answers.
+        /// Checks that the fast path and the general path give the same responses.
         func difference() throws -> String? {
             for question in ["web.skydns.local", "*.web.skydns.local", "web.blue.skydns.local"] {
                 for type in [RRType.a, .srv] {
@@ -99,7 +99,7 @@ import Testing
                         made: server.view.names.made, tenant: question.contains("blue") ? 1 : 0)
                     let short = try server.ask(question, type, tcp: true)
                     let long = try server.ask(question, type, tcp: true, notes: notes)
-                    // Of more than 1,000 each answer may show others.
+                    // Above 1,000 members, each response may be a different sample.
                     guard !short.flags.contains(.truncated) else { continue }
                     for (one, other) in [(short.answers, long.answers), (short.additionals, long.additionals)] {
                         let texts = [one, other].map { $0.map { "\($0.ttl) \(ViewHarness.text($0))" }.sorted() }
@@ -111,14 +111,14 @@ import Testing
         }
     }
 
-    @Test("What is known follows the changes", arguments: [12, 60, 997])
+    @Test("Cached member lists stay correct under random changes", arguments: [12, 60, 997])
     func following(size: Int) throws {
         var run = try Run(size: size, random: SeededRandom(test: "PlainMembersTests.following"))
         let (seed, rounds) = (run.random.seed, max(50, Self.steps * 3 / (size + 100)))
         try #require(try run.fault() == nil, "seed \(seed)")
         #expect(run.server.view.counts.known >= size, "the short way is taken")
         for round in 0..<rounds {
-            // Few and many: after a certain number all names are looked at.
+            // Vary the number of changes, because too many trigger a full scan.
             for _ in 0..<run.random.below(run.random.oneIn(10) ? 100 : 8) { try run.change() }
             let fault = try run.fault()
             try #require(fault == nil, "seed \(seed), round \(round): \(fault ?? "")")
@@ -129,7 +129,7 @@ import Testing
         #expect(run.server.view.faults() == [])
     }
 
-    /// Ways to write an instance again, and whether answers about its service change with it.
+    /// Ways to rewrite an instance, and whether each invalidates the service's responses.
     enum Rewriting: CaseIterable {
         case equalPut, equalRegistration, renewal, metadata, state, sharedLease, port, status, tags, otherLease, noLease
 
@@ -141,7 +141,7 @@ import Testing
         }
     }
 
-    @Test("Answers stay when the DNS says the same", arguments: Rewriting.allCases)
+    @Test("Cached responses survive writes that leave the DNS records unchanged", arguments: Rewriting.allCases)
     func rewriting(_ way: Rewriting) throws {
         let harness = try ViewHarness()
         let registry = harness.registry
@@ -191,7 +191,7 @@ import Testing
         #expect(harness.view.faults() == [])
     }
 
-    @Test("Texts that only Unicode takes as equal are others: a deleted instance leaves all its names")
+    @Test("Canonically equivalent Unicode tags are distinct, and deleting an instance removes all its names")
     func equivalentTexts() throws {
         let server = try ViewHarness()
         for tag in ["caf\u{E9}", "cafe\u{301}"] {
@@ -204,7 +204,7 @@ import Testing
         #expect(server.view.faults() == [])
     }
 
-    @Test("Keys that are no services change nothing in the DNS")
+    @Test("Keys that are not services don't change the view")
     func opaqueKeys() throws {
         let server = try ViewHarness()
         try server.put("/config/x", "1")

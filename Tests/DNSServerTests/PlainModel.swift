@@ -2,11 +2,10 @@ import DNSWire
 
 @testable import DNSServer
 
-/// What the view should answer, kept as plain lists and found by looking at all of them.
+/// A naive reference model of the view, using lists and linear search.
 ///
-/// Names are texts without a dot at their end. Knows A and TXT questions, wildcards for all below a name, and zones
-/// with wildcards, delegations and aliases, of single hosts and of all below a name; and domains of several tenants,
-/// which may lie in each other.
+/// Names are strings without a trailing dot. It supports A and TXT queries, leading query wildcards, zone wildcards,
+/// delegations, CNAMEs, DNAMEs, and nested domains of several tenants.
 struct PlainModel {
     /// The records of one zone file: owner, type, data as text.
     struct File {
@@ -22,13 +21,13 @@ struct PlainModel {
         var tenant = "default"
         var names: [String]
         var address: String
-        /// The instance's, which has one registration at most; nil: it is no instance.
+        /// The instance ID, which is unique per tenant. Nil for a plain key.
         var id: String?
-        /// Monotonic milliseconds; nil: it does not end.
+        /// The expiry in monotonic milliseconds, or nil if there is none.
         var end: Int64?
     }
 
-    /// What comes back: a failure, a referral, or records as `owner type data`.
+    /// A response: a failure, a referral, or records as `owner type data`.
     enum Answer: Equatable {
         case refused
         case missing
@@ -38,7 +37,7 @@ struct PlainModel {
         case dangling(Set<String>)
     }
 
-    /// What a registration is known by.
+    /// The identity of a registration.
     struct Place: Hashable, Comparable {
         var tenant = "default"
         var key: String
@@ -46,9 +45,9 @@ struct PlainModel {
         static func < (a: Place, b: Place) -> Bool { (a.tenant, a.key) < (b.tenant, b.key) }
     }
 
-    /// The domains, and whose they are.
+    /// Maps each domain to its tenant.
     let domains: [String: String]
-    /// By apex.
+    /// The zone files by apex.
     var files: [String: File] = [:]
     var registrations: [Place: Registration] = [:]
 
@@ -74,10 +73,10 @@ struct PlainModel {
 
     private func domain(of name: String) -> String? { ([name] + Self.parents(of: name)).first { domains[$0] != nil } }
 
-    /// What is outside all domains is the default namespace's.
+    /// Names outside all domains belong to the default namespace.
     private func tenant(of name: String) -> String { domain(of: name).flatMap { domains[$0] } ?? "default" }
 
-    /// The closest domain at or above a name that lies within what is another tenant's.
+    /// Returns the closest enclosing domain whose parent belongs to another tenant.
     private func cut(of name: String) -> String? {
         ([name] + Self.parents(of: name)).first { up in
             guard let owner = domains[up] else { return false }
@@ -99,13 +98,13 @@ struct PlainModel {
         return Set(found.map(\.address))
     }
 
-    /// Whether a name is there without registrations: in the file of its zone, or above a domain.
+    /// Whether a name exists without registrations, through its zone file or as an ancestor of a domain.
     private func isInFile(_ name: String, _ file: File) -> Bool {
         file.records.contains { Self.isAt($0.owner, orBelow: name) }
             || domains.keys.contains { $0 != name && Self.isAt($0, orBelow: name) }
     }
 
-    /// - Parameter isFollowed: an alias leads there. What is made only for who asks for it is not said then.
+    /// - Parameter isFollowed: Whether the name is the target of an alias. Synthesized names then return no records.
     func answer(_ name: String, _ type: String, isFollowed: Bool = false) -> Answer {
         guard let apex = apex(of: name) else { return .refused }
         let file = files[apex] ?? File()
@@ -122,7 +121,7 @@ struct PlainModel {
         if let found = wildcard(name, type, apex, file) { return isFollowed ? .records([]) : found }
         guard let source = source(of: name, apex, file) else { return .missing }
         if let alias = records(source, "CNAME", file).first {
-            // What another tenant has is said to those who ask for it.
+            // An alias into another tenant's domain is not followed.
             let isOthers = domain(of: alias) != nil && tenant(of: alias) != tenant(of: name)
             if isOthers { return .records(["\(name) CNAME \(alias)"]) }
             return follow(["\(name) CNAME \(alias)"], to: alias, type)
@@ -132,8 +131,7 @@ struct PlainModel {
         return .records(Set(data.map { "\(name) \(type) \($0)" }))
     }
 
-    /// What registrations have below the name that a question with a first label `any` or `*` is for; nil: it is a name
-    /// like any other.
+    /// Returns the response for a query that starts with `any` or `*`, or nil if it is treated as an ordinary name.
     private func wildcard(_ name: String, _ type: String, _ apex: String, _ file: File) -> Answer? {
         guard name != apex, name.hasPrefix("any.") || name.hasPrefix("*."), let base = Self.parents(of: name).first,
             !file.records.contains(where: { $0.owner == name })
@@ -153,7 +151,7 @@ struct PlainModel {
         }
     }
 
-    /// The name whose records answer for `name`: itself, or the wildcard below the closest name that exists.
+    /// Returns the name whose records apply: `name` itself, or the wildcard below its closest encloser.
     private func source(of name: String, _ apex: String, _ file: File) -> String? {
         if name == apex || isInFile(name, file) || !addresses(name).isEmpty { return name }
         for up in Self.parents(of: name) {

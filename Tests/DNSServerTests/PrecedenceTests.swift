@@ -4,9 +4,9 @@ import Testing
 
 @testable import DNSServer
 
-/// When a thread that answers questions goes before others.
+/// Raising and lowering a DNS thread's scheduling priority.
 @Suite struct PrecedenceTests {
-    /// Milliseconds of a CPU in 50 ms.
+    /// `ran` is the CPU time in milliseconds during a 50 ms interval.
     @Test(arguments: [(0, true), (37, true), (38, false), (50, false)])
     func share(ran: Int64, goesFirst: Bool) {
         var precedence = Precedence()
@@ -16,10 +16,10 @@ import Testing
 
     private static var level: Int32 { getpriority(.init(PRIO_PROCESS.rawValue), 0) }
 
-    @Test("A thread goes first where it may, until it takes much of its CPU")
+    @Test("A thread raises its priority if permitted, and lowers it under high CPU usage")
     func levels() async {
         let levels = await withCheckedContinuation { continuation in
-            // A thread of its own: the level is the thread's.
+            // Use a dedicated thread, because the nice level is per thread.
             Thread.detachNewThread {
                 var levels = [Self.level]
                 var precedence = Precedence()
@@ -29,7 +29,7 @@ import Testing
                 #expect(precedence.goesFirst == (levels[0] == 0 && levels[1] == -20))
                 let end = ContinuousClock.now + .milliseconds(200)
                 while ContinuousClock.now < end {}
-                // No time has passed by the clock that it is given.
+                // Report only 50 ms as elapsed, so that the thread appears fully busy.
                 precedence.look(now: 10_050)
                 levels.append(Self.level)
                 continuation.resume(returning: levels)

@@ -4,9 +4,9 @@ import Testing
 
 @testable import DNSServer
 
-/// Answers from leases that are over and kept by preservation.
+/// Responses from expired leases that are being preserved.
 struct PreservedAnswerTests {
-    /// Three addresses; those of `preserved` are over and kept.
+    /// Registers the instances in `all`. Those in `preserved` have expired and are preserved.
     private static func harness(preserved: Set<String>, all: [String] = ["a", "b", "c"]) throws -> ViewHarness {
         let server = try ViewHarness()
         for (place, id) in all.enumerated() {

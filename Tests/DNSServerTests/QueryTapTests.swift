@@ -6,7 +6,7 @@ import Testing
 
 @testable import DNSServer
 
-/// What operators see of questions: the log, dnstap, and how long answers take.
+/// The query log, dnstap and latency histograms.
 @Suite struct QueryTapTests {
     private static let ends = MessageEnds(
         client: ClientAddress(octets: [10, 0, 0, 1]), clientPort: 4242,
@@ -24,7 +24,7 @@ import Testing
         return questions
     }
 
-    @Test("A sample is one question in a tenth of a second; all are all")
+    @Test("Sampling takes one query every 100 ms, and 'all' takes every query")
     func choices() throws {
         for (choice, count) in [(QueryTap.Choice.sampled, 10), (.all, 1000)] {
             let tap = QueryTap(choice)
@@ -35,12 +35,12 @@ import Testing
         }
     }
 
-    @Test("What finds no room is left out and counted, and there is room again when it was read")
+    @Test("A full ring drops and counts entries, and has room again after it is read")
     func bound() throws {
         let tap = QueryTap(.all, of: .messages)
         let ring = tap.makeRing()
         let query = try Self.query("web.skydns.local")
-        // No whole number of them fills the ring, so that one goes over its end.
+        // The record size does not divide the ring size, so one record wraps around.
         let answers = (0..<3000).map { [UInt8](repeating: UInt8($0 % 251), count: 1001) }
         var kept = 0
         for turn in 1...3 {
@@ -54,7 +54,7 @@ import Testing
         #expect(Self.take(tap).isEmpty)
     }
 
-    @Test("A writer and a reader at once mix up nothing, and count what is lost")
+    @Test("A concurrent writer and reader corrupt nothing and account for every entry")
     func atOnce() async throws {
         let tap = QueryTap(.all, of: .messages)
         let ring = tap.makeRing()
@@ -77,14 +77,14 @@ import Testing
         #expect(seen + tap.leftOut == count && seen > 0)
     }
 
-    @Test("An entry of the log says what was asked and what it got")
+    @Test("A log entry has the question and a summary of the response")
     func entry() throws {
         let tap = QueryTap(.all)
         let ring = tap.makeRing()
         let answer: [UInt8] = [0, 1, 0x87, 3, 0, 1, 1, 2, 0, 0, 0, 0, 9]
         ring.note(Self.facts, try Self.query("web.skydns.local") + [UInt8](repeating: 0, count: 60_000), answer, now: 0)
         ring.note(Self.facts, [1, 2, 3], answer, now: 0)
-        // Neither is the log's.
+        // The query log ignores unanswered and upstream queries.
         ring.note(Self.facts, [1, 2, 3], [], now: 0)
         var forwarded = Self.facts
         forwarded.isForwarded = true
@@ -98,7 +98,7 @@ import Testing
         #expect(questions.last?.question == nil)
     }
 
-    @Test("Frames have the octets that dnstap's schema asks for")
+    @Test("Frames are encoded according to the dnstap schema")
     func frames() throws {
         let tap = QueryTap(.all, of: .messages)
         let ring = tap.makeRing()
@@ -117,7 +117,7 @@ import Testing
         #expect(octets == expected)
     }
 
-    @Test("A reader of frames may accept dnstap, or anything, and nothing else")
+    @Test("An ACCEPT frame must name dnstap or no content type")
     func replies() throws {
         var replies = FrameStreamReplies()
         let accept = DnstapFrames.control(.accept)
@@ -133,7 +133,7 @@ import Testing
         }
     }
 
-    @Test("Times are counted in their ranges")
+    @Test("Latencies are counted in the right buckets")
     func latency() {
         let histogram = LatencyHistogram()
         histogram.add(.microseconds(10), answers: 3)
@@ -147,7 +147,7 @@ import Testing
         #expect(abs(counts.seconds - 2 * (120.002 + 0.00003)) < 1e-9)
     }
 
-    @Test("Questions over UDP are noted and measured")
+    @Test("UDP queries are tapped and timed")
     func server() async throws {
         let harness = try ViewHarness()
         try harness.put("/skydns/local/skydns/web/a", #"{"host":"192.0.2.1"}"#)

@@ -5,12 +5,12 @@ import Testing
 
 @testable import DNSServer
 
-/// What clients meet: this server's own answers, and the forwarder behind them.
+/// A server as clients see it: the view's responses plus the forwarder.
 struct ResolverHarness: Sendable {
     let server: ViewHarness
     private let deferred: DeferredAnswers
 
-    /// Clients on loopback may have names forwarded.
+    /// Runs `body` with a server that allows recursion for loopback clients.
     static func run(_ forwarder: Forwarder, _ body: (ResolverHarness) async throws -> Void) async throws {
         let server = try ViewHarness { $0.forwards = true }
         let deferred = DeferredAnswers(

@@ -4,12 +4,12 @@ import Testing
 
 @testable import DNSServer
 
-/// Round robin: whoever takes the first record of an answer, or gets a part of them, meets every instance in time.
+/// Round robin: a client that uses only the first record, or gets truncated responses, eventually sees every instance.
 @Suite struct RotationTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let name: String
         let type: RRType
-        /// Records of the type, and CNAMEs before them.
+        /// The minimum number of records of the type. `aliases` is the number of CNAMEs before them.
         var records = 5
         var aliases = 0
 
@@ -54,7 +54,7 @@ import Testing
         let server = try ViewHarness { $0.roundRobin = roundRobin }
         var zone = Self.zone
         for number in 1...5 {
-            // Records of unequal length, so that nothing stands where another one stood.
+            // Use records of different lengths, so that rotation changes their offsets.
             let label = String(repeating: "n", count: number * 3)
             let text = String(repeating: "text", count: number)
             try server.put(
@@ -73,7 +73,7 @@ import Testing
         return server
     }
 
-    @Test("Every record comes first in time, and the answer stays the same set", arguments: cases)
+    @Test("Every record eventually comes first, and the set stays the same", arguments: cases)
     func everyRecordComesFirst(_ wanted: Case) throws {
         let server = try server()
         let all = try server.ask(wanted.name, wanted.type, edns: 1232)
@@ -92,7 +92,7 @@ import Testing
         #expect(first == records)
     }
 
-    @Test("The addresses of a target turn, too")
+    @Test("A target's additional addresses are rotated")
     func addressesOfATarget() throws {
         let server = try server()
         try server.put("/skydns/local/skydns/front/one", #"{"host":"web.skydns.local","port":80}"#)
@@ -107,7 +107,7 @@ import Testing
         #expect(first.count == 5)
     }
 
-    @Test("Without round robin every answer has one order", arguments: cases)
+    @Test("Without round robin the order is fixed", arguments: cases)
     func withoutRoundRobin(_ wanted: Case) throws {
         let server = try server(roundRobin: false)
         let all = try server.ask(wanted.name, wanted.type, edns: 1232)
@@ -118,7 +118,7 @@ import Testing
     }
 
     @Test(
-        "Cut answers show every member in time",
+        "Truncated responses eventually show every member",
         arguments: [
             ("many.skydns.local", RRType.a, 512), ("many.skydns.local", .srv, 512), ("many.skydns.local", .srv, 1232),
             ("many.skydns.local", .txt, 512), ("many.skydns.local", .txt, 1232), ("many.skydns.local", .mx, 512),
@@ -144,7 +144,7 @@ import Testing
         #expect(seen.count == 90)
     }
 
-    @Test("What is more than any message holds shows every member in time")
+    @Test("A set too large for any message eventually shows every member")
     func moreThanAMessage() throws {
         let server = try ViewHarness()
         let text = String(repeating: "x", count: 200)
@@ -161,7 +161,7 @@ import Testing
         #expect(seen.count == 600)
     }
 
-    @Test("A large set that fits is whole, and says so")
+    @Test("A large set that fits is returned complete and without TC")
     func largeSet() throws {
         let server = try ViewHarness()
         for number in 0..<1500 { try server.register("large", "i\(number)", host: .ipv4(UInt32(number) + 1)) }
@@ -172,7 +172,7 @@ import Testing
         }
     }
 
-    @Test("Pointers reach their targets in long answers")
+    @Test("Compression pointers stay valid in long responses")
     func longAnswers() throws {
         let server = try ViewHarness()
         for number in 0..<700 {
@@ -186,7 +186,7 @@ import Testing
         }
     }
 
-    @Test("Forwarded addresses turn, also those that are kept")
+    @Test("Forwarded addresses are rotated, including cached ones")
     func forwardedAddresses() async throws {
         let all = (1...5).map { "192.0.2.\($0)" }
         try await ScriptedUpstream.run { saw in
@@ -210,7 +210,7 @@ import Testing
     // MARK: Sizes
 
     @Test(
-        "A client gets what it can take, within the bound of where it is",
+        "A response is limited by the client's advertised size and by the limit for its network",
         arguments: [
             ([192, 0, 2, 1], 4096, 1232), ([192, 0, 2, 1], 900, 900), ([127, 0, 0, 1], 4096, 3000),
             ([10, 9, 8, 7], 65_535, 3000), ([10, 9, 8, 7], 2000, 2000), ([11, 0, 0, 1], 2000, 1232),

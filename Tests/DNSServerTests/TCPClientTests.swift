@@ -8,9 +8,9 @@ import Testing
 
 @testable import DNSServer
 
-/// DNS over TCP as clients see it that close their sending side, read slowly, or do neither well.
+/// DNS over TCP with clients that half-close, read slowly or misbehave.
 @Suite struct TCPClientTests {
-    /// A server on a port that the kernel chose, with a service of one instance and one of many.
+    /// A server on an ephemeral port, with one small and one large service.
     private struct Running {
         let service: DNSServerService
         let address: SocketAddress
@@ -55,13 +55,13 @@ import Testing
         return stream
     }
 
-    /// Sends, closes its sending side if it is to, and gives the ids of all answers until the server closes.
+    /// Sends `bytes`, optionally half-closes, and returns the IDs of all responses until the server closes.
     private static func exchange(
         _ server: Running, _ bytes: ByteBuffer, halfClose: Bool = true
     ) async throws -> [UInt16] {
         let client = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelOption(.allowRemoteHalfClosure, value: true)
-            // Answers wait at the server's.
+            // A small receive buffer makes responses queue up on the server.
             .channelOption(.socketOption(.so_rcvbuf), value: 8192)
             .connect(to: server.address) { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test(
-        "All answers come after the client has closed its sending side",
+        "All responses arrive after the client half-closes",
         arguments: [("small", RRType.a, 300), ("large", .a, 300), ("large", .srv, 300)])
     func halfClose(name: String, type: RRType, count: Int) async throws {
         try await Self.withServer { server in
@@ -89,7 +89,7 @@ import Testing
         }
     }
 
-    @Test("So do those that others are asked for")
+    @Test("Forwarded responses arrive after the client half-closes")
     func halfCloseWhileForwarding() async throws {
         try await ScriptedUpstream.run(isOpen: false, script: { [$0.message.address()] }) { upstream in
             try await Self.withServer(forwarder: forwarder(to: [upstream.address])) { server in
@@ -104,7 +104,7 @@ import Testing
         }
     }
 
-    @Test("What is no message ends the stream behind the answers to those before it")
+    @Test("An invalid frame closes the connection after the earlier responses are sent")
     func brokenStream() async throws {
         try await Self.withServer { server in
             var bytes = try Self.frames("large.skydns.local", .srv, 100)
@@ -113,18 +113,18 @@ import Testing
         }
     }
 
-    @Test("A client that never reads is cut, and counted")
+    @Test("A client that never reads is disconnected and counted")
     func neverReading() async throws {
         try await Self.withServer(idle: .seconds(1)) { server in
             let client = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .channelOption(.autoRead, value: false)
                 .channelOption(.socketOption(.so_rcvbuf), value: 8192)
                 .connect(to: server.address).get()
-            // The server may close before it has read all.
+            // The server may close before it has read everything.
             client.writeAndFlush(try Self.frames("large.skydns.local", .srv, 1000), promise: nil)
             await eventually("it is cut", { server.count("tcp_connections_unread_total") == 1 })
             await eventually("it is gone", { server.count("tcp_connections_open") == 0 })
-            // It may know already.
+            // The channel may already be closed.
             client.close(promise: nil)
         }
     }

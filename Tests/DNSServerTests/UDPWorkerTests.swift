@@ -8,9 +8,9 @@ import Testing
 
 @testable import DNSServer
 
-/// What a UDP thread does when its socket fails.
+/// Recovery of a UDP worker from socket failures.
 @Suite struct UDPWorkerTests {
-    /// The sockets that a thread has bound, all on the port of the first.
+    /// Tracks the sockets that a worker binds, all on the same port.
     private final class Sockets: Sendable {
         private let bound = Mutex<(port: Int, descriptors: [Int32])>((0, []))
 
@@ -29,7 +29,7 @@ import Testing
             return socket
         }
 
-        /// Has the last socket's number stand for something that is no socket.
+        /// Replaces the last socket's descriptor with `/dev/null`.
         func breakLast() throws {
             let last = try #require(bound.withLock { $0.descriptors.last })
             let null = unsafe open("/dev/null", O_RDWR)
@@ -38,7 +38,7 @@ import Testing
         }
     }
 
-    @Test("A thread whose socket is lost answers from another one")
+    @Test("A worker that loses its socket binds a new one")
     func lostSocket() async throws {
         let harness = try ViewHarness()
         try harness.put("/skydns/local/skydns/web/a", #"{"host":"192.0.2.1"}"#)

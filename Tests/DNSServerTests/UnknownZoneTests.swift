@@ -11,7 +11,7 @@ import Testing
         return server.view.prepare(try ZoneFileParser.parse(Array(text.utf8), file: "test.zone"))
     }
 
-    /// Nothing is denied, neither by the fast path nor by the slow one; other zones do not notice.
+    /// Neither the fast path nor the slow path returns a denial, and other zones are unaffected.
     @Test func itsNamesAreServFail() throws {
         let server = try ViewHarness()
         let good = try Self.zone("good.test", server)
@@ -25,7 +25,7 @@ import Testing
         }
         #expect(try server.ask("www.good.test", .a).texts == ["www.good.test. A 192.0.2.1"])
         #expect(try server.ask("none.good.test", .a).rcode == .nxDomain)
-        // The file is mended, and broken again without having been good before.
+        // The file is fixed, and then replaced by an unreadable zone again.
         server.view.setZones([good, try Self.zone("bad.test", server)])
         #expect(try server.ask("www.bad.test", .a).texts == ["www.bad.test. A 192.0.2.1"])
         #expect(try server.ask("none.bad.test", .a).rcode == .nxDomain)
@@ -35,7 +35,7 @@ import Testing
         #expect(server.view.faults() == [])
     }
 
-    /// The file of the registry's own domain takes no registration away.
+    /// An unreadable file for a registry domain does not hide its registrations.
     @Test func registrationsAreAnswered() throws {
         let server = try ViewHarness()
         try server.register("web", "i1", host: .ipv4(0x0A00_0001))

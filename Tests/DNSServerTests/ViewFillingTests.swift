@@ -5,7 +5,7 @@ import Testing
 
 @testable import DNSServer
 
-/// A view that gets all registrations at once is the one that came to be change by change.
+/// Bulk-loading the view.
 struct ViewFillingTests {
     static func intent(_ number: Int) -> Intent {
         let (service, id) = (["web", "Blue Sky", "s\(number / 10)"][number % 3], "i\(number)")
@@ -22,7 +22,7 @@ struct ViewFillingTests {
             lease: .permanent)
     }
 
-    @Test("all at once or one after the other")
+    @Test("A bulk-loaded view equals one built incrementally")
     func filling() throws {
         let server = try ViewHarness()
         let count = 10_100
@@ -35,7 +35,7 @@ struct ViewFillingTests {
         #expect(filled.faults().isEmpty && filled.counts.names == server.view.counts.names)
         let entries = server.registry.instances(namespace: .default)
         #expect(entries.count == count)
-        // To look at all of them takes a minute.
+        // Checking every entry would take a minute.
         for entry in entries.enumerated().filter({ $0.offset.isMultiple(of: 11) }).map(\.element) {
             #expect(AnsweringNames(filled).of(entry) == AnsweringNames(server.view).of(entry))
             guard let host = entry.registration?.host else { continue }
@@ -47,7 +47,7 @@ struct ViewFillingTests {
         #expect(filled.counts.names == empty && filled.faults().isEmpty)
     }
 
-    @Test("addresses come and go in a table that grows", arguments: 0..<20)
+    @Test("The IPv4 table matches a model under random inserts and removals", arguments: 0..<20)
     func addresses(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let server = try ViewHarness()

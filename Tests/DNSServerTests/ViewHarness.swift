@@ -4,8 +4,7 @@ import Synchronization
 
 @testable import DNSServer
 
-/// A registry with a view and one engine, on a clock that the test moves.
-///
+/// A registry with a view and one engine, on a manual clock.
 /// SAFETY: registry, view and time are thread-safe; the engine is used by one task (`anotherReader` for more).
 final class ViewHarness: @unchecked Sendable {
     let registry: Registry
@@ -14,9 +13,9 @@ final class ViewHarness: @unchecked Sendable {
     private let udpSizes: UDPSizes
 
     /// - Parameters:
-    ///   - isMirror: whether the registry is the copy of an external store.
-    ///   - observer: is told of changes before the view.
-    ///   - answerOctets: how much memory composed answers may take.
+    ///   - isMirror: Whether the registry mirrors an external store.
+    ///   - observer: An observer that is notified before the view.
+    ///   - answerOctets: The memory limit for cached responses, in bytes.
     init(
         domain: String = "skydns.local", isMirror: Bool = false, udpSizes: UDPSizes = UDPSizes(),
         observer: (any RegistryObserver)? = nil, answerOctets: Int = AnswerMemory.usual,
@@ -57,7 +56,7 @@ final class ViewHarness: @unchecked Sendable {
         self.engine = EngineBox(engine)
     }
 
-    /// The same registry and view, read by another engine: one per task.
+    /// Returns a harness with the same registry and view but its own engine. Use one per task.
     func anotherReader() throws -> ViewHarness { try ViewHarness(sharing: self) }
 
     /// A slow-query queue with an engine of its own, on the harness's clock.
@@ -80,13 +79,13 @@ final class ViewHarness: @unchecked Sendable {
     }
     let time: Time
 
-    /// Moves time and expires what is due.
+    /// Advances the clock and expires the leases that are due.
     func advance(seconds: Int64) {
         time.advance(seconds * 1000)
         _ = registry.expireDue()
     }
 
-    /// What an etcd door does.
+    /// Writes a key as the etcd APIs do.
     func put(
         _ key: String, _ value: String, leaseSeconds: Int64? = nil, in namespace: Namespace = .default
     ) throws {
@@ -101,7 +100,7 @@ final class ViewHarness: @unchecked Sendable {
         _ = try registry.apply([.delete(namespace: namespace, key: Array(key.utf8))])
     }
 
-    /// What the HTTP dialects do.
+    /// Registers an instance as the HTTP APIs do.
     func register(
         _ service: String, _ id: String, host: ServiceHost, port: Int = 80, tags: [String] = [], status: String = "UP",
         type: String = "tcp", leaseSeconds: Int64 = 30, in namespace: Namespace = .default
@@ -125,7 +124,7 @@ final class ViewHarness: @unchecked Sendable {
         var authorities: [ResourceRecord] = []
         var additionals: [ResourceRecord] = []
         var hasOPT = false
-        /// Of the OPT record, as they are on the wire.
+        /// The OPT record's options in wire format.
         var options: [UInt8] = []
 
         /// `owner type rdata` of the answers, sorted.
@@ -137,9 +136,9 @@ final class ViewHarness: @unchecked Sendable {
     }
 
     /// - Parameters:
-    ///   - client: the client's address, of 4 or 16 octets.
-    ///   - others: what the forwarders say, when they are asked.
-    ///   - notes: composes the answer anew, as for who asks why.
+    ///   - client: The client's address, as 4 or 16 bytes.
+    ///   - others: Supplies upstream responses for external names.
+    ///   - notes: Bypasses the cache and records an explanation.
     func ask(
         _ name: String, _ type: RRType, edns: Int? = nil, tcp: Bool = false, client: [UInt8] = [192, 0, 2, 1],
         others: ((ExternalQuestion) -> ExternalAnswer)? = nil, notes: AnswerNotes? = nil

@@ -6,17 +6,17 @@ import Testing
 
 @testable import DNSServer
 
-/// The view against a plain model: zone files are edited, registrations come, go and end, and each answer must be the
-/// model's. `REGDNS_VIEW_STEPS` steps; run under AddressSanitizer it also tells memory that is used after its end.
+/// Compares the view with a model under random zone edits, registrations and expiries, for `REGDNS_VIEW_STEPS` steps.
+/// Under AddressSanitizer it also detects use after free.
 @Suite struct ViewPropertyTests {
     private static let steps = ProcessInfo.processInfo.environment["REGDNS_VIEW_STEPS"].flatMap { Int($0) } ?? 100_000
 
     @Test(arguments: [false, true]) func answersAreThoseOfAPlainModel(hasTwoTenants: Bool) throws {
         var random = SeededRandom(test: "answersAreThoseOfAPlainModel")
-        // Fresh registries and views find what only happens at the start of one.
+        // Start several fresh views, to find bugs that occur only early in their life.
         let rounds = max(1, Self.steps / 10_000)
         for round in 0..<rounds {
-            // Where answers have little room, they drop each other.
+            // A small memory limit forces evictions.
             let octets = round.isMultiple(of: 2) ? AnswerMemory.usual : 2_000
             var run = try ViewRun(seed: random.next(), hasTwoTenants: hasTwoTenants, answerOctets: octets)
             for step in 0..<(Self.steps / rounds) {
@@ -31,7 +31,7 @@ import Testing
         }
     }
 
-    /// Samples of a large service hold its own members alone, each of them sooner or later, whoever comes and goes.
+    /// Under churn, samples of a large service contain only its own members and eventually all of them.
     @Test func samplesOfALargeServiceAreItsOwnMembers() throws {
         var random = SeededRandom(test: "samplesOfALargeServiceAreItsOwnMembers")
         let server = try ViewHarness()
@@ -45,7 +45,7 @@ import Testing
         }
         for _ in 0..<4_500 { try add() }
         for step in 0..<max(20, Self.steps / 5_000) {
-            // A part that lies together vanishes, as a rack does, and others register meanwhile.
+            // A contiguous range disappears, as when a rack fails, while other instances register.
             let start = random.below(members.count)
             let end = min(start + random.below(800), members.count)
             for gone in members[start..<end] { try server.delete("/skydns/local/skydns/big/i\(gone)") }

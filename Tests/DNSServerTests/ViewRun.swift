@@ -4,14 +4,14 @@ import RegistryStore
 
 @testable import DNSServer
 
-/// One history of a view and of its plain model: the same random steps for both.
+/// Applies the same random steps to a view and its model.
 struct ViewRun {
     let server: ViewHarness
     private var model: PlainModel
     private var random: SeededRandom
-    /// Another namespace, which has a domain within the first one's, and one of the first one within that.
+    /// A second tenant, whose domain is nested in the default one's and contains another default domain.
     private let other: Namespace?
-    /// Zones that may be served: one lies in another, one is the domain of the registrations.
+    /// The zones that may be served, including a nested one and the registry domain.
     private let apexes: [String]
     private static let hosts = ["a", "b", "x", "y.x", "z.y.x", "deep.er.w", "w", "*.w", "*", "*.x"]
 
@@ -37,7 +37,7 @@ struct ViewRun {
             domains: ["skydns.local": "default", "s2.skydns.local": "blue", "x.d.s2.skydns.local": "default"])
     }
 
-    /// Does one step. What went wrong, if so.
+    /// Runs one step and returns a description of any mismatch.
     mutating func step() throws -> String? {
         switch random.below(100) {
         case 0..<62: return try ask()
@@ -52,7 +52,7 @@ struct ViewRun {
         return nil
     }
 
-    // MARK: steps
+    // MARK: Steps
 
     private mutating func pick(_ list: [String]) -> String { list[random.below(list.count)] }
 
@@ -98,7 +98,7 @@ struct ViewRun {
         model.registrations[place] = nil
     }
 
-    /// Registrations go and others of the same service come, all at once.
+    /// Removes and adds instances of one service in a single transaction.
     private mutating func replace() throws {
         let service = "s\(random.below(4))"
         let directory = "/skydns/local/skydns/\(service)/"
@@ -121,7 +121,7 @@ struct ViewRun {
         _ = try server.registry.apply(intents)
     }
 
-    /// A zone file comes, goes, or changes: some names with all below them vanish or come.
+    /// Adds, removes or edits a zone file. An edit can remove whole subtrees.
     private mutating func edit() throws {
         let apex = pick(apexes)
         if model.files[apex] != nil, random.oneIn(4) {
@@ -138,7 +138,7 @@ struct ViewRun {
             }
             if random.oneIn(3) { file.records.removeAll { ["NS", "CNAME", "DNAME"].contains($0.type) } }
             if random.oneIn(6) { delegate(apex, &file) }
-            // An alias must stand alone, beside registrations too.
+            // Keep CNAMEs out of the registry domain, where they could conflict with registrations.
             if random.oneIn(6), apex != "skydns.local" {
                 var target = pick(["a", "b", "w"]) + "." + apex
                 if other != nil, random.oneIn(2) {
@@ -177,7 +177,7 @@ struct ViewRun {
         return try ZoneFileParser.parse(Array(text.utf8), file: "\(apex).zone")
     }
 
-    // MARK: questions
+    // MARK: Queries
 
     private mutating func question() -> String {
         random.oneIn(6) ? pick(["any.", "*."]) + plainQuestion() : plainQuestion()

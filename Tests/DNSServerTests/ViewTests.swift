@@ -4,7 +4,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Names and answers of registrations, in process: what a black box cannot force (time, sizes, collisions).
+/// In-process tests of registration responses, for what black-box tests cannot control: time, sizes and collisions.
 @Suite struct ViewTests {
     @Test func registrationHasTheNamesOfTheInterface() throws {
         let server = try ViewHarness()
@@ -70,7 +70,7 @@ import Testing
         #expect(try server.ask("web.skydns.local", .txt).texts == [#"web.skydns.local. TXT "about it""#])
     }
 
-    /// Numbers that no SRV record holds, as somebody may store them.
+    /// Stored weights outside the range of the SRV field.
     @Test(arguments: [
         ([-100], [0]), ([-1, 0], [0, 100]), ([-5, -7], [0, 0]), ([Int.min], [0]), ([Int.max, Int.max - 1], [50, 50]),
     ])
@@ -91,13 +91,13 @@ import Testing
         server.advance(seconds: 12)
         #expect(try server.ask("web.skydns.local", .a).answers.first?.ttl == 18)
         try server.registry.renew(namespace: .default, id: "a")
-        // A renewal publishes nothing, and still the same composed answer shows the new rest.
+        // A renewal does not recompose the response, but its TTL reflects the new lease.
         #expect(try server.ask("web.skydns.local", .a).answers.first?.ttl == 30)
         server.advance(seconds: 31)
         #expect(try server.ask("web.skydns.local", .a).rcode == .nxDomain)
     }
 
-    @Test("Of equal records the shorter TTL counts, whichever came first", arguments: [false, true])
+    @Test("Duplicate records use the shorter TTL in either order", arguments: [false, true])
     func theShorterOfEqualRecords(isLongFirst: Bool) throws {
         let server = try ViewHarness()
         for (port, ttl) in isLongFirst ? [(81, 3000), (80, 30)] : [(80, 30), (81, 3000)] {

@@ -4,7 +4,7 @@ import Testing
 
 @testable import DNSServer
 
-/// What zone files may hold and become while the server answers from them.
+/// Large and changing zone files while the server is running.
 @Suite struct ZoneChangeTests {
     private static func serve(_ zones: [String], _ server: ViewHarness) throws {
         let parsed = try zones.map { try ZoneFileParser.parse(Array($0.utf8), file: "test.zone") }
@@ -13,7 +13,7 @@ import Testing
 
     private static func soa(_ apex: String) -> String { "\(apex). 60 IN SOA ns h 1 1 1 1 30\n" }
 
-    /// A name and the one below it leave a file in one edit, and registrations take new names meanwhile.
+    /// One edit removes a name and its child, while registrations add new names.
     @Test func aNameLeavesWithTheOneBelowIt() throws {
         let server = try ViewHarness()
         let rest = Self.soa("example.test") + "www.example.test. 60 A 192.0.2.1\n"
@@ -33,7 +33,7 @@ import Testing
         #expect(server.view.faults() == [])
     }
 
-    /// The first answer is composed before the target has what is asked for.
+    /// The first response is composed before the target has the queried type.
     @Test func anAliasHasWhatItsTargetGetsLater() throws {
         let server = try ViewHarness()
         try server.put("/skydns/local/skydns/alias", #"{"host":"target.skydns.local"}"#)
@@ -45,7 +45,7 @@ import Testing
             ])
     }
 
-    /// Record sets above what a message holds are cut with TC, also over TCP, wherever in the answer they stand.
+    /// An RRset too large for a message is truncated with TC, even over TCP and in any section.
     @Test(arguments: ["big.example.test", "sub.example.test", "host.sub.example.test", "example.test"])
     func moreThanAMessageHoldsIsCut(name: String) throws {
         let server = try ViewHarness()
@@ -65,7 +65,7 @@ import Testing
         }
     }
 
-    /// The numbers of zones are used again: a process may serve more of them, one after the other, than there are.
+    /// Zone numbers are reused, so a process can serve any number of zones over time.
     @Test func zonesComeAndGoForEver() throws {
         let server = try ViewHarness()
         let kept = Self.soa("kept.test") + "www.kept.test. 60 A 192.0.2.1\n"

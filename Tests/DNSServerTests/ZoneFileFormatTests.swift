@@ -2,11 +2,11 @@ import DNSServer
 import DNSWire
 import Testing
 
-/// What zone files have besides plain records, read as BIND's named-compilezone reads it.
+/// Zone file directives and edge cases, parsed as BIND's named-compilezone does.
 @Suite struct ZoneFileFormatTests {
     static let head = "$TTL 60\n@ SOA ns1 h 1 2 3 4 5\n NS ns1\nns1 A 192.0.2.1\n"
 
-    /// Reads `t.test.zone` of the folder `zones`, which has `files` besides.
+    /// Parses `text` as `zones/t.test.zone`, with `files` available for inclusion.
     static func parse(_ text: String, files: [String: String] = [:]) throws -> Zone {
         try ZoneFileParser.parse(Array(text.utf8), file: "zones/t.test.zone") {
             path, octetsMax throws(IncludedFile.Unreadable) in
@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    /// The records behind those of `head`, as `owner ttl type data` with names relative to the zone.
+    /// Returns the records after those of `head`, as `owner ttl type data` with names relative to the zone.
     static func lines(_ zone: Zone) -> [String] {
         ZoneFileParserTests.lines(zone).dropFirst(2).map { $0.replacing(".t.test.", with: "") }
     }
@@ -65,7 +65,7 @@ import Testing
     @Test(arguments: generated)
     func recordsAreGenerated(entry: String, records: [String]) throws {
         let zone = try Self.parse(Self.head + "$GENERATE \(entry)\n TXT x\n")
-        // The entry leaves the owner before it as it was.
+        // `$GENERATE` does not change the current owner.
         #expect(Self.lines(zone).map { $0.lowercased() } == ["ns1 60 txt \"x\""] + records.map { $0.lowercased() })
     }
 
@@ -153,7 +153,7 @@ import Testing
         #expect(error?.description == "zones/" + message)
     }
 
-    /// A zone may include what the server may read, but does not show it to those who read logs.
+    /// Errors must not leak the content of included files outside the zone's folder into logs.
     @Test(arguments: ["/etc/secret", "../secret", "//etc/secret"])
     func filesElsewhereAreNotQuoted(path: String) {
         let read = path.hasPrefix("/") ? path : "zones/" + path

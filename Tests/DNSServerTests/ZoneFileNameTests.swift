@@ -3,7 +3,7 @@ import Testing
 
 @testable import DNSServer
 
-/// Which zone a file holds, by its name and by its content.
+/// Identifying a file's zone by its name and by its content.
 @Suite struct ZoneFileNameTests {
     @Test(arguments: [
         ("example.test.zone", "example.test"), ("db.example.test", "example.test"), ("example.test.db", "example.test"),
@@ -33,7 +33,7 @@ import Testing
     ])
     func others(file: String, name: ZoneFileName) { #expect(ZoneFileName(file) == name) }
 
-    /// The apex of a file is found in spite of what is wrong with it, before or after its SOA record.
+    /// The apex is found despite errors before or after the SOA record.
     @Test(arguments: [
         ("@ IN SOA ns h 1 1h 30m 2w 30\nwww IN A 192.0.2.300\n", "named.test"),
         ("$TTL soon\n$ORIGIN example.test.\n@ 1h IN SOA ns h (\n 1 ; serial\n 1h 30m 2w 30 )\n", "example.test"),

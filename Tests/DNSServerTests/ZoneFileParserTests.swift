@@ -59,11 +59,11 @@ import Testing
     }
 
     @Test func timesToLiveAreFound() throws {
-        // Without $TTL the SOA's minimum counts when the SOA has no TTL of its own, as BIND has it.
+        // Without `$TTL` or a TTL on the SOA, the SOA minimum is the default, as in BIND.
         let zone = try Self.parse("@ SOA a b 1 2 3 4 300\n NS a\na 9 A 192.0.2.1\nb A 192.0.2.1\n$TTL 8\nc A 192.0.2.1")
         #expect(zone.soa.ttl == 300)
         #expect(zone.rrsets.map(\.ttl) == [300, 9, 300, 8])
-        // Otherwise the last one given.
+        // Otherwise the last explicit TTL applies.
         let other = try Self.parse("@ 5 SOA a b 1 2 3 4 300\n NS a\na 9 A 192.0.2.1\nb A 192.0.2.1\n")
         #expect(other.rrsets.map(\.ttl) == [5, 9, 9])
     }

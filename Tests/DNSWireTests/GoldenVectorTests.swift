@@ -2,7 +2,7 @@ import DNSWire
 import RegdnsTestKit
 import Testing
 
-/// Answers of real servers, captured by `Tests/Vectors/capture.py`.
+/// Tests against responses from real servers, captured by `Tests/Vectors/capture.py`.
 @Suite struct GoldenVectorTests {
     struct Vector: Decodable {
         var name: String
@@ -10,12 +10,13 @@ import Testing
         var answer: String
     }
 
-    /// A server, and the answers that this writer composes in other octets.
+    /// A reference server, and the responses that `ResponseWriter` encodes differently.
     struct Server: CustomTestStringConvertible, Sendable {
         var name: String
-        /// Questions whose answers get shorter here: named compares names by letter case and leaves a last label that
-        /// stands alone uncompressed; Knot writes out the target of the CNAME it makes from a DNAME, and lets nothing
-        /// point to the target of an SVCB.
+        /// The queries whose responses regdns compresses better.
+        ///
+        /// BIND compresses case-sensitively and does not compress a lone final label. Knot does not compress the target
+        /// of a CNAME synthesized from a DNAME, and never points to an SVCB target.
         var shorterHere: Set<String>
         var testDescription: String { name }
 
@@ -33,7 +34,8 @@ import Testing
             ]),
     ]
 
-    /// The message with all names in lower case, for compression may change their case (RFC 4343 §4.1).
+    /// Returns a comparable form of the message with lowercase names, because compression may change their case (RFC
+    /// 4343 §4.1).
     static func meaning(_ message: Message) -> [String] {
         let records = [message.answers, message.authorities, message.additionals].map { section in
             section.map { record in

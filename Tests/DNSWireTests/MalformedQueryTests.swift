@@ -2,7 +2,8 @@ import DNSWire
 import RegdnsTestKit
 import Testing
 
-/// The battery of `Tests/Conformance/malformed`: for each packet the outcomes that BIND, Knot and NSD agree on.
+/// Runs the packets of `Tests/Conformance/malformed`, each of which lists the outcomes that BIND, Knot and NSD agree
+/// on.
 @Suite struct MalformedQueryTests {
     struct Battery: Decodable {
         struct Case: Decodable {

@@ -1,10 +1,10 @@
 import DNSWire
 import RegdnsTestKit
 
-/// Random names, data and messages that are well formed, and ways to damage them.
+/// Generates random well-formed names, RDATA and messages, and corrupts them.
 enum MessageMaker {
     static func name(_ random: inout SeededRandom) -> DomainName {
-        // Few labels and letters, so that names share suffixes and differ in case.
+        // A small vocabulary makes names share suffixes and differ only in case.
         let words = ["a", "b", "web", "WEB", "Example", "example", "test", "_tcp"]
         var wire: [UInt8] = []
         for _ in 0..<Int.random(in: 0...6, using: &random) {
@@ -20,7 +20,7 @@ enum MessageMaker {
         return (try? DomainName(wire: wire + [0])) ?? .root
     }
 
-    /// Data in the form of its type, as far as this maker knows one.
+    /// Returns random RDATA that is valid for `type`, or arbitrary octets for types not listed here.
     static func rdata(_ type: RRType, _ random: inout SeededRandom) -> [UInt8] {
         func fixed(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8.random(in: 0...255, using: &random) } }
         func string() -> [UInt8] {
@@ -54,7 +54,7 @@ enum MessageMaker {
         }
     }
 
-    /// Whether RDATA has the form of its type, asked through the reader of messages.
+    /// Returns whether RDATA is valid for its type, by round-tripping it through a message.
     static func isSound(_ type: RRType, _ rdata: [UInt8]) -> Bool {
         var writer = ResponseWriter(limit: 65_535, id: 0)
         let kept = writer.append(.answer, owner: DomainName.root, type: type, ttl: 0, rdata: rdata)

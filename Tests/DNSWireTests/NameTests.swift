@@ -47,7 +47,7 @@ import Testing
         let zone = try OwnerName("example.test")
         #expect(name.isSubdomain(of: zone) && name.isSubdomain(of: name) && name.isSubdomain(of: .root))
         #expect(!zone.isSubdomain(of: name))
-        // A suffix of octets is not an ancestor when it does not begin at a label.
+        // A matching suffix is not an ancestor unless it starts at a label boundary.
         #expect(try !OwnerName("badexample.test").isSubdomain(of: zone))
         #expect(try !OwnerName(wire: [3, 1, 0x61, 0x62, 0]).isSubdomain(of: OwnerName(wire: [1, 0x61, 0])))
         #expect(name.parent == zone && OwnerName.root.parent == nil)
@@ -74,7 +74,7 @@ import Testing
         #expect(name.description == "WwW.Test.")
         #expect(name.folded == (try OwnerName("www.test")))
         #expect(try DomainName(wire: name.wire) == name)
-        // Letters only; length octets and other octets stay.
+        // Only ASCII letters are lowercased.
         #expect(try OwnerName(wire: [4, 0x5b, 0x40, 0xc1, 0x5a, 0]).wire == [4, 0x5b, 0x40, 0xc1, 0x7a, 0])
     }
 }

@@ -2,7 +2,7 @@ import DNSWire
 import RegdnsTestKit
 import Testing
 
-/// Properties over random input. Each test prints its seed; REGDNS_SEED repeats a run.
+/// Property tests with random input. Each test prints its seed; set REGDNS_SEED to reproduce a run.
 @Suite struct PropertyTests {
     static let types: [RRType] = [
         .a, .aaaa, .ns, .cname, .soa, .ptr, .mx, .txt, .spf, .srv, .hinfo, .naptr, .dname, .ds, .cds, .sshfp, .tlsa,
@@ -70,7 +70,7 @@ import Testing
             let rdata = random.oneIn(4) ? random.octets(upTo: 40) : MessageMaker.rdata(type, &random)
             let text = RecordText.format(type: type, rdata: rdata)
             guard let again = try? RecordText.parse(type: type, text: text) else {
-                // Only octets that have not the form of their type may be refused.
+                // Parsing may fail only for RDATA that is invalid for its type.
                 #expect(
                     text.hasPrefix("\\# ") && !MessageMaker.isSound(type, rdata), "seed \(random.seed): \(type) \(text)"
                 )

@@ -77,7 +77,7 @@ import Testing
         #expect(
             parseQuery(try Self.query(counts: "0002000000000000", Self.question + Self.question)).disposition
                 == .formErr)
-        // A length beyond the buffer is no licence to read there.
+        // A length larger than the buffer must not cause an out-of-bounds read.
         let short = try Self.query(Self.question)
         #expect(QueryParser.parse(short.span.octets, length: short.count + 1).disposition == .drop)
     }

@@ -2,7 +2,7 @@ import DNSWire
 import RegdnsTestKit
 import Testing
 
-/// Every type that BIND 9.18 knows, with the octets that its named-rrchecker makes of the text.
+/// Every record type that BIND 9.18 knows, with the octets that its named-rrchecker produces from the text.
 @Suite struct RecordTypeTests {
     static let data: [(type: String, text: String, hex: String)] = [
         ("MB", "mail.test.", "046d61696c047465737400"),
@@ -175,7 +175,7 @@ import Testing
         let rdata = try RecordText.parse(type: type, text: text)
         #expect(hex(rdata) == expected)
         #expect(type.name.hasPrefix("TYPE") == (type.rawValue == 65_400))
-        // Back, and in a message.
+        // The RDATA also round-trips through text and through a message.
         let again = RecordText.format(type: type, rdata: rdata)
         #expect(try RecordText.parse(type: type, text: again) == rdata, "\(again)")
         #expect(MessageMaker.isSound(type, rdata))

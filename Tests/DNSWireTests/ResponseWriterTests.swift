@@ -19,7 +19,7 @@ import Testing
         writer.append(.additional, owner: target, type: .a, ttl: 1, rdata: RDATA.a(0x0102_0304))
         let expected =
             "0001" + "8400" + "0001000200000001" + "03576562047465737400" + "00210001"
-            // SRV's target is written out, and later names point into it.
+            // The SRV target is not compressed, but later names point into it.
             + "c00c" + "0021000100000001" + "0015" + "000100020003" + "04686f7374" + "03776562" + "047465737400"
             + "c02c" + "000f000100000001" + "0004" + "0009c02c" + "c02c" + "0001000100000001" + "000401020304"
         #expect(hex(writer.finish()) == expected)
@@ -29,7 +29,7 @@ import Testing
         var writer = try Self.writer(edns: EDNS())
         let room = writer.room
         #expect(room == 512 - 26 - 11)
-        // Fails by one octet, with a new name in front that must not be pointed to afterwards.
+        // The record is one octet too long. Its new owner name must not remain a compression target.
         let name = try OwnerName("new.test")
         let roomForData = room - 16
         let kept = writer.append(

@@ -1,6 +1,6 @@
 import DNSWire
 
-/// Parses `message` as it lies in a receive buffer: followed by slack that must not be read as part of it.
+/// Parses `message` from a buffer with trailing slack, as in a receive buffer. The parser must ignore the slack.
 func parseQuery(_ message: [UInt8]) -> ParsedQuery {
     let buffer = message + [UInt8](repeating: 0xa5, count: 16)
     return QueryParser.parse(buffer.span.octets, length: message.count)

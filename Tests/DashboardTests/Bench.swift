@@ -8,13 +8,14 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-/// A store with the API and the dashboard before it, called without sockets.
+/// A store with the HTTP API and the dashboard, called without sockets.
 struct Bench {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
 
-    /// - Parameter hasTenants: whether tokens are looked at: a tenant's is its name, the operators' is `operator`.
+    /// - Parameter hasTenants: Whether tokens are required. A tenant's token is its name, and the operator's is
+    ///   `operator`.
     init(hasTenants: Bool = false, providers: OperationsDoor.Providers = .init()) throws {
         registry = Registry(
             layout: KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local")), node: "n1", origin: 1,
@@ -48,7 +49,7 @@ struct Bench {
         var rows: [String] { text.matches(of: /<tr data-key="([^"]*)"/).map { String($0.output.1) } }
     }
 
-    /// Asks as a browser that has been here before, which sends what our forms have.
+    /// Sends a GET request as a browser that already has the CSRF cookie.
     func ask(_ target: String, token: String? = nil, headers: HTTPFields = [:]) async -> Page {
         await ask(.get, target, token, headers, [])
     }
@@ -74,7 +75,7 @@ struct Bench {
         return Page(status: answer.status, headers: answer.headers, bytes: answer.bytes)
     }
 
-    /// Registers by the API and gives the id.
+    /// Registers an instance through the HTTP API and returns its ID.
     @discardableResult
     func register(
         _ service: String, _ endpoint: String = "10.0.0.1:80", _ more: String = "", token: String? = nil

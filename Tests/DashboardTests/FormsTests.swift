@@ -4,7 +4,7 @@ import Testing
 
 @testable import Dashboard
 
-@Suite("Forms of the dashboard")
+@Suite("Dashboard forms")
 struct FormsTests {
     private static let filled: KeyValuePairs = [
         "form": "mark", "service": "web", "type": "http", "endpoint": "10.0.0.7:80", "tags": "a, b ,", "status": "UP",
@@ -36,7 +36,7 @@ struct FormsTests {
     }
 
     @Test(
-        "What cannot be registered comes back with the reason, and with what was written",
+        "A rejected registration shows the reason and preserves the input",
         arguments: [
             ("service", "", "service_name: missing"), ("type", "ftp", "endpoint.type"),
             ("lease", "soon", "lease: expected a whole number"), ("metadata", "{", "metadata: expected JSON"),
@@ -59,7 +59,7 @@ struct FormsTests {
     }
 
     @Test(
-        "Forms that another site may have sent change nothing",
+        "Cross-site form submissions change nothing",
         arguments: [
             ([.origin: "http://evil"], "mark", HTTPStatus.forbidden),
             ([.secFetchSite: "cross-site"], "mark", .forbidden), ([.secFetchSite: "same-site"], "mark", .forbidden),
@@ -84,9 +84,9 @@ struct FormsTests {
     }
 }
 
-@Suite("Who sees what in the dashboard")
+@Suite("Dashboard access control")
 struct AccessTests {
-    @Test("A tenant sees what is his, an operator all, and a stranger how to sign in")
+    @Test("A tenant sees its own namespace, an operator sees all, and anonymous users must sign in")
     func sight() async throws {
         let bench = try Bench(hasTenants: true)
         try await bench.register("apple", token: "mine")
@@ -106,7 +106,7 @@ struct AccessTests {
         #expect(await bench.ask("/ui/service?name=pear&ns=theirs", token: "operator").text.contains("10.0.0.2:80"))
     }
 
-    @Test("The operators' token is for no namespace, and changes none")
+    @Test("The operator token cannot change instances")
     func operators() async throws {
         let bench = try Bench(hasTenants: true)
         let id = try await bench.register("apple", token: "mine")
@@ -118,7 +118,7 @@ struct AccessTests {
         #expect(bench.registry.entry(namespace: Namespace("mine"), id: id) != nil)
     }
 
-    @Test("Who signs in gets a cookie for these pages alone, and comes back to where he was")
+    @Test("Signing in sets a cookie for the dashboard only and redirects to the previous page")
     func signIn() async throws {
         let bench = try Bench(hasTenants: true)
         let cases: [(referrer: String, place: String)] = [
@@ -138,7 +138,7 @@ struct AccessTests {
         #expect(out.headers[.setCookie]?.contains("Max-Age=0") == true)
     }
 
-    @Test("The cookie lets nobody in at the API, and a header nobody in here")
+    @Test("The API ignores the cookie, and the dashboard ignores the Authorization header")
     func cookies() async throws {
         let bench = try Bench(hasTenants: true)
         #expect(await bench.ask("/api/v1/services", token: "mine").status == .unauthorized)

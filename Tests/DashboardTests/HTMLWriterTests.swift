@@ -2,7 +2,7 @@ import Testing
 
 @testable import Dashboard
 
-@Suite("HTML that is written")
+@Suite("HTML writer")
 struct HTMLWriterTests {
     private func text(_ write: (inout HTMLWriter) -> Void) -> String {
         var html = HTMLWriter()
@@ -11,7 +11,7 @@ struct HTMLWriterTests {
     }
 
     @Test(
-        "Text stays text, between elements and in attributes",
+        "Text is escaped in content and attributes",
         arguments: [
             ("plain", "plain"), ("<script>alert(1)</script>", "&lt;script&gt;alert(1)&lt;/script&gt;"),
             (#"" onclick="x"#, "&quot; onclick=&quot;x"), ("' b", "&#39; b"), ("a&amp;b", "a&amp;amp;b"),
@@ -22,7 +22,7 @@ struct HTMLWriterTests {
         #expect(self.text { $0.add(.p, .init(.title, text), text: text) } == #"<p title="\#(written)">\#(written)</p>"#)
     }
 
-    @Test("Elements end, but for those that have no end")
+    @Test("Elements have end tags unless they are void")
     func elements() {
         let written = text { html in
             html.add(.ul, .class("a")) { html in
@@ -34,7 +34,7 @@ struct HTMLWriterTests {
     }
 
     @Test(
-        "Links lead to pages of ours, whatever is in them",
+        "Link parameters are percent-encoded",
         arguments: [
             ("web", "/ui/service?name=web"), ("a b&c=d", "/ui/service?name=a%20b%26c%3Dd"), ("", "/ui/service"),
             ("../..//evil", "/ui/service?name=..%2F..%2F%2Fevil"), ("javascript:x", "/ui/service?name=javascript%3Ax"),
@@ -47,7 +47,7 @@ struct HTMLWriterTests {
     }
 
     @Test(
-        "What is left of a lease is short",
+        "A lease's remaining time is shown in a suitable unit",
         arguments: [
             (0, "0 s"), (1, "1 s"), (119_001, "2 min"), (30_000, "30 s"), (7_199_000, "119 min"),
             (7_200_000, "2 h"), (172_800_000, "2 d"),
@@ -57,7 +57,7 @@ struct HTMLWriterTests {
     }
 
     @Test(
-        "Lines of charts have holes where there is no value",
+        "Chart lines have gaps for missing values",
         arguments: [
             ([0, 5, 10], "M0.0 39.0L120.0 20.0L240.0 1.0"), ([10, nil, 10], "M0.0 1.0M240.0 1.0"), ([], ""),
             ([0, 0], "M0.0 39.0L240.0 39.0"), ([.nan, 10], "M240.0 1.0"), ([10], "M240.0 1.0"),

@@ -7,9 +7,9 @@ import Testing
 
 @testable import Dashboard
 
-@Suite("Pages of the dashboard")
+@Suite("Dashboard pages")
 struct PagesTests {
-    @Test("Services are shown with what they have, and filters choose among them")
+    @Test("The service list shows health and applies filters")
     func services() async throws {
         let bench = try Bench()
         try await bench.register("web", "10.0.0.1:80", #","tags":["blue"]"#)
@@ -29,7 +29,7 @@ struct PagesTests {
         #expect(await bench.ask("/ui/").text.contains("1 unhealthy"))
     }
 
-    @Test("Long lists come in parts that say so")
+    @Test("Long lists are paginated")
     func parts() async throws {
         let bench = try Bench()
         for number in 100..<350 { try await bench.register("s\(number)") }
@@ -40,7 +40,7 @@ struct PagesTests {
         #expect(last.contains("201–250 of 250") && last.contains(#"data-key="default/s349""#))
     }
 
-    @Test("An instance has its lease, its source and why the DNS is silent")
+    @Test("An instance shows its lease, its source and why it does not resolve")
     func instance() async throws {
         let bench = try Bench()
         let id = try await bench.register("web", "no host here", #","ttl":60,"metadata":{"a":"<b>"},"tags":["t"]"#)
@@ -55,7 +55,7 @@ struct PagesTests {
         #expect(await bench.ask("/ui/service?name=nobody").text.contains("no registered instances"))
     }
 
-    @Test("Changes are told, the newest first, also among many of others")
+    @Test("A tenant's changes are listed newest first, even among many from other tenants")
     func changes() async throws {
         let bench = try Bench(hasTenants: true)
         let id = try await bench.register("mine-first", token: "mine")
@@ -73,7 +73,7 @@ struct PagesTests {
         #expect(await bench.ask("/ui/changes", token: "operator").text.contains("theirs599"))
     }
 
-    @Test("The end of a lease has the time at which it was seen")
+    @Test("A revision gets the time at which it was first seen")
     func times() {
         let clock = VirtualClock()
         let times = RevisionTimes(clock: clock.registryClock)
@@ -88,7 +88,7 @@ struct PagesTests {
         #expect(times.time(of: 2) == start + 3_000)
     }
 
-    @Test("What is wrong stands on every page")
+    @Test("Server problems appear on every page")
     func problems() async throws {
         var providers = OperationsDoor.Providers()
         providers.degradations = { [.init(what: "forwarding", why: "<no> forwarder answers")] }
@@ -100,7 +100,7 @@ struct PagesTests {
         }
     }
 
-    @Test("Users' text stays text on every page, whichever field it is in")
+    @Test("User input is escaped in every field on every page")
     func text() async throws {
         let evil = "<script>alert(1)</script>\\\"'><img src=x onerror=alert(1)>"
         let bench = try Bench()
@@ -122,7 +122,7 @@ struct PagesTests {
         }
     }
 
-    @Test("Pages allow no script but ours, and are not kept")
+    @Test("Pages have a strict content security policy and are not cached")
     func fields() async throws {
         let bench = try Bench()
         for path in ["/ui/", "/ui/instance?id=x", "/ui/assets/none"] {
@@ -135,7 +135,7 @@ struct PagesTests {
         #expect(compressed.headers[.contentEncoding] == "gzip")
     }
 
-    @Test("The files of pages are those of the repository, under names that change with them")
+    @Test("Embedded files match the repository and are served under content-hashed names")
     func files() async throws {
         let web = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources/Dashboard/Web")
         let bench = try Bench()
@@ -151,7 +151,7 @@ struct PagesTests {
         }
     }
 
-    @Test("Browsers are led here, and all others get what Amalgam8's registry gives them")
+    @Test("The root path redirects browsers to the dashboard and returns an empty 200 to other clients")
     func root() async throws {
         let bench = try Bench()
         let browser = await bench.ask("/", headers: [.accept: "text/html,application/xhtml+xml;q=0.9"])

@@ -10,9 +10,9 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Who is asked on which method and page, and what key prefixes allow.
+/// Tests which methods and paths require authentication, and what key prefixes allow.
 struct AccessTests {
-    /// Takes the names of rights for tokens.
+    /// Treats the keys of `rights` as tokens.
     private struct Gate: EtcdGate {
         static let rights: [String: EtcdRight] = [
             "operator": .operators, "tenant": .keys(.default, prefixes: []),
@@ -47,7 +47,7 @@ struct AccessTests {
 
     init() throws { handler = EtcdHTTPHandler(keyspace: try Door().keyspace, gate: Gate()) }
 
-    /// How a call ends; nil when it was let in.
+    /// Returns a call's authorization error, or nil if it was admitted.
     private func refusal(
         _ path: String, _ request: ByteBuffer = ByteBuffer(), token: String?, peer: String = "",
         fields: [(name: String, value: String)] = []
@@ -68,9 +68,9 @@ struct AccessTests {
         }
     }
 
-    @Test("Every method of v3 asks who calls, but for those by which one says so")
+    @Test("Every v3 method requires authentication, except the authentication and health methods")
     func methods() async throws {
-        // What waits for somebody else's doing does so for those who may call it.
+        // These methods can block once the caller is admitted.
         let waiting = ["/v3lockpb.Lock/Lock", "/v3electionpb.Election/Campaign"]
         #expect(handler.routes.methods.count > 40)
         for path in handler.routes.methods.keys.sorted() {
@@ -95,7 +95,7 @@ struct AccessTests {
         }
     }
 
-    @Test("A token stands alone or behind Bearer, and a password is none")
+    @Test("A token is accepted bare or after Bearer, and Basic credentials are rejected")
     func fields() async throws {
         for (field, expected) in [
             ("tenant", nil), ("Bearer tenant", nil), ("bearer tenant", nil), ("Basic tenant", "invalid auth token"),
@@ -106,7 +106,7 @@ struct AccessTests {
         }
     }
 
-    @Test("A cluster gets calls without the credentials, which are for this node")
+    @Test("Credentials are stripped from calls proxied to a cluster")
     func credentials() async throws {
         var proxy = GRPCRoutes()
         let seen = Mutex<[GRPCCall]>([])
@@ -148,7 +148,7 @@ struct AccessTests {
         }
     }
 
-    @Test("A stream that is refused has not begun")
+    @Test("A rejected stream never starts its handler")
     func streams() throws {
         var open = GRPCRoutes()
         let begun = Mutex(0)
@@ -174,7 +174,7 @@ struct AccessTests {
         }
     }
 
-    @Test("What the door of a tenant does not have is not answered by the port's own")
+    @Test("A method that a tenant's handler lacks does not fall back to the default tenant")
     func methodsOfTenants() async throws {
         var open = GRPCRoutes()
         open.add(service: "etcdserverpb.KV", "Later", .immediate { request, _ throws(GRPCStatus) in request })
@@ -190,7 +190,7 @@ struct AccessTests {
         #expect(tenants.counts.open == 1, "its door was asked")
     }
 
-    @Test("Where a cluster answers, its keys of other tenants are the operators' alone")
+    @Test("With a proxied cluster, only operators can access other tenants' keys")
     func keysOfOthers() throws {
         var open = GRPCRoutes()
         open.add(service: "etcdserverpb.KV", "Range", .immediate { request, _ throws(GRPCStatus) in request })
@@ -212,7 +212,7 @@ struct AccessTests {
         }
     }
 
-    @Test("A user and a password get a token")
+    @Test("Authenticate exchanges a user and password for a token")
     func session() async throws {
         for (user, password, isGood) in [("tenant", "good", true), ("tenant", "bad", false), ("x", "good", false)] {
             var request = EtcdAuthenticateRequest()
@@ -232,7 +232,7 @@ struct AccessTests {
 
     // MARK: Prefixes
 
-    /// Ranges as etcd has them, with the prefixes `/app/` and `/b`.
+    /// Ranges in etcd's format, checked against the prefixes `/app/` and `/b`.
     private static let ranges: [(key: String, end: String, isAllowed: Bool)] = [
         ("/app/", "", true), ("/app/x", "", true), ("/app", "", false), ("/b", "", true), ("/bc", "", true),
         ("/a", "", false), ("", "", false), ("/app/", "/app0", true), ("/app/", "/app/x", true),
@@ -241,7 +241,7 @@ struct AccessTests {
         ("/a", "/app/", false),
     ]
 
-    @Test("Who has prefixes reads and writes below them alone")
+    @Test("A user with key prefixes can read and write only under them")
     func prefixes() async throws {
         for (key, end, isAllowed) in Self.ranges {
             func data<Content: RangeReplaceableCollection<UInt8>>(_ text: String) -> Content { Content(text.utf8) }
@@ -287,7 +287,7 @@ struct AccessTests {
         }
     }
 
-    @Test("A lease is ended by who may change all of its keys")
+    @Test("Revoking a lease requires access to all of its keys")
     func leases() async throws {
         let registry = handler.keyspace.registry
         for (id, keys) in [(1, ["/app/x"]), (2, ["/app/x", "/c"]), (3, [])] as [(Int64, [String])] {
@@ -303,7 +303,7 @@ struct AccessTests {
         }
     }
 
-    @Test("So it is for who is not of the default tenant, whatever others have bound to a lease with that number")
+    @Test("A tenant's revoke is checked against its own keys, not another tenant's lease with the same number")
     func leasesOfTenants() async throws {
         let tenants = EtcdTenants(handler)
         let registry = handler.keyspace.registry
@@ -344,15 +344,15 @@ struct AccessTests {
         for token in ["tenant", "operator"] {
             #expect(await ask("/v2/keys/k", [.authorization: "Bearer " + token]) == 404)
         }
-        // For others the port is as closed as before.
+        // Operator methods are still denied to tenants.
         #expect(try await refusal("/etcdserverpb.Maintenance/Status", token: "other") == "permission denied")
         #expect(tenants.counts.open == 1)
     }
 
-    // MARK: Pages
+    // MARK: HTTP paths
 
     @Test(
-        "Pages of the port ask who calls, by a password or a token",
+        "HTTP paths on the etcd port accept a password or a token",
         arguments: [
             ("/version", nil, 200), ("/health", nil, 200), ("/v2/keys/", nil, 401), ("/v2/keys/", "tenant", 200),
             ("/v2/keys/", "other", 401), ("/v2/keys/", "app", 401), ("/v2/keys/app", "app", 404),
@@ -379,7 +379,7 @@ struct AccessTests {
         }
     }
 
-    @Test("Statistics are for who is an operator by his place, and not for what a proxy there passes on")
+    @Test("Statistics are open to an operator address, but not to requests proxied from it")
     func place() async {
         let peer = "10.0.0.1"
         #expect(await ask("/v2/stats/store", [:], peer: peer) == 200)

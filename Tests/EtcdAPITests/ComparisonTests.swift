@@ -3,10 +3,10 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Conditional writes of the v2 API, by which programs exclude each other.
+/// Tests the v2 conditional writes that clients use for mutual exclusion.
 @Suite("v2: comparisons in a cluster")
 struct ComparisonTests {
-    /// Ways to write, below a directory; whether a node that gossips decides them for any key.
+    /// Writes below a directory. `isPlain` is whether a gossiping node allows the write on any key.
     static let writes: [(method: String, key: String, form: String, isPlain: Bool)] = [
         ("PUT", "/k", "value=1", true), ("PUT", "/k", "value=1&ttl=9", true), ("PUT", "/k", "refresh=true&ttl=9", true),
         ("PUT", "/new", "dir=true", true), ("DELETE", "/k", "", true), ("DELETE", "", "recursive=true", true),

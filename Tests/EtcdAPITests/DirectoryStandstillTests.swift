@@ -4,14 +4,14 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Directories with a ttl after the process stood still, and when many end at once.
+/// Tests directories with a TTL after a process pause, and when many expire together.
 struct DirectoryStandstillTests {
     private func putDirectory(_ door: Door, _ path: String, ttl: Int) async throws {
         let answer = try await door.send("PUT", "/v2/keys\(path)?dir=true&ttl=\(ttl)")
         #expect(answer.status == 201)
     }
 
-    @Test("After a standstill a directory has its whole time once more, and then ends with all below it")
+    @Test("After a pause a directory gets its full TTL again, then expires with its contents")
     func standstill() async throws {
         let door = try Door()
         try await putDirectory(door, "/d", ttl: 30)
@@ -30,7 +30,7 @@ struct DirectoryStandstillTests {
         #expect(try await door.get("/long").status == 200)
     }
 
-    @Test("A delay is no standstill")
+    @Test("A short delay does not extend directories")
     func delay() async throws {
         let door = try Door()
         try await putDirectory(door, "/d", ttl: 30)
@@ -39,7 +39,7 @@ struct DirectoryStandstillTests {
         #expect(try await door.get("/d").text.contains("\"ttl\":28,"))
     }
 
-    @Test("Directories that end at one moment do so in parts")
+    @Test("Directories that expire together are removed in batches")
     func many() async throws {
         let door = try Door()
         for number in 0..<300 { try await putDirectory(door, "/d\(number)", ttl: 5) }
@@ -50,7 +50,7 @@ struct DirectoryStandstillTests {
             door.registry.range(namespace: Namespace.default.with(.directories), lower: [], upper: nil).totalCount == 0)
     }
 
-    @Test("Ends come in order, the upper directory first")
+    @Test("The expiry queue is ordered by time, with parents first")
     func order() {
         var random = SeededRandom.fromEnvironment()
         var queue = EndQueue()

@@ -4,7 +4,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Directories that are put, and their ttl.
+/// Tests explicitly created directories and their TTLs.
 struct DirectoryTests {
     private func putDirectory(_ door: Door, _ path: String, _ form: String = "") async throws -> Door.Answer {
         try await door.put(path, "dir=true" + form)
@@ -24,7 +24,7 @@ struct DirectoryTests {
         let deleted = try await door.delete("/d/e?dir=true")
         #expect(deleted.fields["x-etcd-index"] == "3")
         #expect(try await door.get("/d/e").status == 404)
-        // The one above came with it, and its end moves the index as well.
+        // The parent was created implicitly, and deleting it also advances the index.
         #expect(try await door.delete("/d?dir=true").fields["x-etcd-index"] == "4")
         #expect(try await door.get("/d").status == 404)
         #expect(
@@ -75,7 +75,7 @@ struct DirectoryTests {
                 + "\"createdIndex\":2},\"prevNode\":{\"key\":\"/d/t\",\"dir\":true,"
                 + "\"expiration\":\"2023-11-14T22:30:02Z\",\"modifiedIndex\":2,\"createdIndex\":2}}\n")
         #expect(await below.next().map { String(decoding: $0, as: UTF8.self) } == line)
-        // Nothing of it ends a second time.
+        // Nothing below it expires a second time.
         door.wait(milliseconds: 200_000)
         #expect(door.registry.revision == 6)
     }
@@ -86,7 +86,7 @@ struct DirectoryTests {
         let longer = try await door.put("/d", "dir=true&prevExist=true&ttl=10")
         #expect(longer.text.contains("\"action\":\"update\""))
         #expect(longer.text.contains("\"ttl\":10,\"modifiedIndex\":3,\"createdIndex\":2}"))
-        // As etcd has it: a later read shows the old modifiedIndex.
+        // As in etcd, a later read shows the old modifiedIndex.
         #expect(try await door.get("/d").text.contains("\"ttl\":10,\"modifiedIndex\":2,\"createdIndex\":2}"))
         door.wait(milliseconds: 5000)
         try await door.put("/d", "dir=true&prevExist=true&ttl=10&refresh=true")
@@ -162,7 +162,7 @@ struct DirectoryTests {
         #expect(try await putDirectory(door, "/4").status == 201)
     }
 
-    /// A second view of the same store, as a start from stored entries would be.
+    /// A second key space over the same store simulates a restart from persisted entries.
     @Test func markersBringDirectoriesBack() async throws {
         let door = try Door()
         _ = try await putDirectory(door, "/a/b")

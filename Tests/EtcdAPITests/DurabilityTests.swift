@@ -11,7 +11,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// A disk that takes what it is given when the test says so.
+/// A fake disk that completes writes only when the test opens it.
 private final class Disk: RegistryDurability {
     private struct State {
         var isOpen = false
@@ -58,7 +58,7 @@ private final class Disk: RegistryDurability {
     }
 }
 
-@Suite("With a disk behind them, the etcd doors answer writes when they are kept", .timeLimit(.minutes(1)))
+@Suite("With persistence, the etcd APIs respond to writes once they are durable", .timeLimit(.minutes(1)))
 struct DurabilityTests {
     private let registry: Registry
     private let disk: Disk
@@ -76,7 +76,7 @@ struct DurabilityTests {
         handler.begin(HTTPCall(method: method, target: path))
     }
 
-    /// The status when it is there at once, else nil and how to wait for it.
+    /// Returns the status of an immediate response, or else a function that waits for the response.
     private func status(_ replying: Answering<EtcdReply>) -> (now: Int?, later: (@Sendable () async -> EtcdReply)?) {
         switch replying {
         case .now(let reply): (reply.status.code, nil)
@@ -84,7 +84,7 @@ struct DurabilityTests {
         }
     }
 
-    @Test("v2: writes wait, equal ones for those before them; reads and refusals do not")
+    @Test("v2: writes wait for the disk, including repeated ones; reads and errors do not")
     func v2() async throws {
         let put = status(begin(.put, "/v2/keys/a?value=1"))
         let wait = try #require(put.later)
@@ -99,7 +99,7 @@ struct DurabilityTests {
         #expect(status(begin(.delete, "/v2/keys/a")).now == 200, "kept by now")
     }
 
-    @Test("v2: what is not kept is 503, and says when to come again")
+    @Test("v2: a write that cannot be persisted returns 503 with Retry-After")
     func v2Failure() async throws {
         let wait = try #require(status(begin(.put, "/v2/keys/a?value=1")).later)
         disk.open(.unavailable(reason: "full", retryAfterSeconds: 1))
@@ -108,12 +108,12 @@ struct DurabilityTests {
         registry.refuseKeeping(.unavailable(reason: "full", retryAfterSeconds: 1))
         #expect(status(begin(.put, "/v2/keys/b?value=1")).now == 503)
         #expect(registry.entry(namespace: .default, key: Array("/b".utf8)) == nil)
-        // Said again: it is in effect, and as little kept as before.
+        // Repeating the write finds it applied, but still not persisted.
         let again = try #require(status(begin(.put, "/v2/keys/a?value=1")).later)
         #expect(await again().status.code == 503)
     }
 
-    @Test("Without room nothing is written before there is")
+    @Test("A write is not applied until the journal has room")
     func room() async throws {
         disk.hasRoom = false
         let before = registry.revision
@@ -173,12 +173,12 @@ struct DurabilityTests {
         #expect(disk.settles.load(ordering: .relaxed) == writes.count)
     }
 
-    @Test("v3: what is not kept is Unavailable")
+    @Test("v3: a write that cannot be persisted fails with Unavailable")
     func v3Failure() async throws {
         var put = EtcdPutRequest()
         put.key = .init("a".utf8)
         disk.open(.unavailable(reason: "full", retryAfterSeconds: 1))
-        // The second one finds the first in effect.
+        // The second put finds the first one already applied.
         for _ in 0..<2 {
             let answer = try call("KV/Put", try put.serializedBytes())
             await #expect(throws: GRPCStatus(.unavailable, "regdns: full")) { try await answer.bytes() }

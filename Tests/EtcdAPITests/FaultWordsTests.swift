@@ -3,7 +3,7 @@ import Testing
 @testable import EtcdAPI
 @testable import HTTPServer
 
-/// What the etcd port says to requests that never reach the door.
+/// Tests the etcd port's responses to requests that the listener rejects.
 struct FaultWordsTests {
     @Test(
         arguments: [

@@ -4,7 +4,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// The v2 tree over keys that other doors write, and the bounds of what it remembers.
+/// Tests the v2 tree over keys written through other APIs, and the limits on its in-memory state.
 struct KeyspaceTests {
     private func put(_ door: Door, _ key: String, _ value: String = "v") throws {
         _ = try door.registry.apply([
@@ -127,7 +127,7 @@ struct KeyspaceTests {
         let read = try await door.get(path).text
         #expect(read.contains("\\\"host\\\":\\\"10.0.0.1\\\""))
         #expect(read.contains("\"ttl\":30,"))
-        // A refresh sets the ttl and leaves it the registration it is.
+        // A refresh sets the TTL and keeps the entry a registration.
         #expect(try await door.put(path, "refresh=true&ttl=60&prevExist=true").status == 200)
         let refreshed = try #require(door.registry.entry(namespace: .default, key: key))
         #expect(refreshed.storedValue == nil)
@@ -174,7 +174,7 @@ struct KeyspaceTests {
         let counters = door.handler.counters
         #expect(counters.rememberedDirectories <= 8)
         #expect(counters.treeForgotten > 0)
-        // What holds keys is still there, with its index; what is forgotten ends with its key.
+        // Directories with keys keep their index. Dropped ones disappear with their last key.
         #expect(try await door.get("/live/a/b").text.contains("\"createdIndex\":2}}"))
         #expect(try await door.get("/gone/5").status == 404)
     }
@@ -200,7 +200,7 @@ struct KeyspaceTests {
         #expect(door.handler.counters.rememberedCreations == 0)
     }
 
-    // MARK: Door
+    // MARK: HTTP handler
 
     @Test(arguments: [
         "/v2/stats", "/v2/machines/", "/v2/auth", "/v2/version", "/v3alpha/kv/range", "/v3",
@@ -246,7 +246,7 @@ struct KeyspaceTests {
         #expect(requests["OTHER"]?.refused == 1)
     }
 
-    /// Writers of one key at once: every number is handed out once, every append has its own name.
+    /// With concurrent writers, no increment is lost and every append gets a unique name.
     @Test func writersTakeTurns() async throws {
         let door = try Door()
         try await door.put("/n", "value=0")

@@ -5,7 +5,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// What a copy of a cluster's keys tells the tree of directories, without a cluster.
+/// Tests how mirrored markers and operations affect the v2 tree, without a real cluster.
 struct MirroredDirectoryTests {
     private let clock = VirtualClock()
     private let registry: Registry
@@ -85,7 +85,7 @@ struct MirroredDirectoryTests {
         mirror([], [put("last", Array(lie.utf8), at: 6)], at: 6)
         #expect(names() == ["/a", "/ab"] && names("/a") == ["/a/b"] && names("/a/b") == ["/a/b/c"])
         #expect(keyspace.directoryNode(Array("/a/b".utf8)).createdIndex == 5)
-        // What went with its operation is gone.
+        // A directory whose markers are deleted with the operation is removed.
         mirror(
             [],
             ["dir/a/b", "dir/a/b/c"].map { .delete(key: Array($0.utf8)) }

@@ -3,7 +3,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// What a node says of itself: `/v2/machines`, members, statistics, users.
+/// Tests the node endpoints: `/v2/machines`, members, statistics and users.
 struct NodeFactsTests {
     static let arrival = EtcdAddress(host: "10.0.0.5", port: 2379)
 
@@ -15,7 +15,7 @@ struct NodeFactsTests {
         return "\(reply.status.code) " + String(decoding: bytes, as: UTF8.self)
     }
 
-    /// The URL must lead the client back to this node's etcd door.
+    /// The URL must lead the client back to this node's etcd API.
     @Test(arguments: [
         ([EtcdAddress](), EtcdAddress(host: "10.0.0.5", port: 8080), "http://10.0.0.5:8080"),
         ([EtcdAddress(host: "0.0.0.0", port: 2379)], EtcdAddress(host: "10.0.0.5", port: 2379), "http://10.0.0.5:2379"),

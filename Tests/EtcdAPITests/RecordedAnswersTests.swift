@@ -2,7 +2,8 @@ import EtcdAPI
 import Foundation
 import Testing
 
-/// Plays what `Tests/Vectors/etcd_v2_capture.py` recorded from a real etcd 3.4 and expects the same bytes.
+/// Replays the requests that `Tests/Vectors/etcd_v2_capture.py` recorded from a real etcd 3.4, and expects identical
+/// responses.
 struct RecordedAnswersTests {
     struct Recording: Decodable {
         let etcd: String
@@ -21,7 +22,7 @@ struct RecordedAnswersTests {
             let method: String
             let target: String
             let headers: [String: String]?
-            /// Bytes as the characters U+0000 to U+00FF.
+            /// The body, with each byte encoded as a character from U+0000 to U+00FF.
             let body: String?
         }
 
@@ -42,7 +43,7 @@ struct RecordedAnswersTests {
         return try JSONDecoder().decode(Recording.self, from: Data(contentsOf: file))
     }
 
-    /// Requests that regdns answers otherwise, with the reason.
+    /// The requests for which regdns responds differently, with the reason.
     static let exceptions = [
         "GET /v3": "the v3 gateway is not served yet, so there is no path to redirect to"
     ]
@@ -61,7 +62,7 @@ struct RecordedAnswersTests {
                 request.method, fill(request.target, base), body: Array(fill(body, base)),
                 fields: request.headers ?? [:])
             #expect(answer.status == expected.status, "\(line)")
-            // The listener leaves out the body of an answer to HEAD.
+            // The listener, not the handler, omits the body of a HEAD response.
             if request.method != "HEAD" { #expect(mark(answer.text) == fill(expected.body, base), "\(line)") }
             for (name, value) in expected.headers { check(answer, name, fill(value, base), line) }
             #expect(Set(answer.fields.keys) == Set(expected.headers.keys).subtracting(["content-length"]), "\(line)")
@@ -72,7 +73,7 @@ struct RecordedAnswersTests {
         #expect(try Self.recording.get().etcd == EtcdHTTPHandler.version)
     }
 
-    /// Compares a field; of those whose values are the server's own only the form.
+    /// Compares a header. For server-specific values, checks only the format.
     private func check(_ answer: Door.Answer, _ name: String, _ expected: String, _ line: String) {
         switch expected {
         case "{cluster}": #expect(answer.fields[name]?.count == 16, "\(line)")
@@ -93,7 +94,7 @@ struct RecordedAnswersTests {
         bytes.contains(UInt8(ascii: "{")) ? Array(fill(String(decoding: bytes, as: UTF8.self), base).utf8) : bytes
     }
 
-    /// Puts the mark in the place of expirations, whose form it checks.
+    /// Replaces well-formed expiration times with a placeholder.
     private func mark(_ text: String) -> String {
         text.replacing(
             /"expiration":"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{0,2}[1-9])?Z"/, with: "\"expiration\":\"{time}\"")

@@ -4,9 +4,9 @@ import Testing
 
 @testable import EtcdAPI
 
-/// What clients are told that come from another node with its numbers.
+/// Tests clients that arrive with revisions from another node.
 struct RevisionNumbersTests {
-    /// Doors of nodes with these marks in one cluster.
+    /// Returns one fixture per node tag, as in one cluster.
     private func doors(_ marks: UInt8...) throws -> [V3Door] { try marks.map { try V3Door(mark: $0) } }
 
     @Test func indicesAreTheRevisionsOfTheStore() async throws {

@@ -10,10 +10,10 @@ import Testing
 
 @testable import EtcdAPI
 
-/// The port itself, over real sockets.
+/// Tests the etcd port over real sockets.
 @Suite(.timeLimit(.minutes(1)))
 struct ServerTests {
-    /// Serves an empty store on a port of the kernel's choice while `body` runs, then shuts down.
+    /// Serves an empty store on an ephemeral port while `body` runs, then shuts down.
     func serving<Result: Sendable>(
         routes: GRPCRoutes = GRPCRoutes(), _ change: (inout EtcdServerConfiguration) -> Void = { _ in },
         _ body: @Sendable (EtcdServer, Door) async throws -> Result
@@ -29,14 +29,14 @@ struct ServerTests {
             group.addTask { try await services.run() }
             defer { group.cancelAll() }
             let result = try await body(server, door)
-            // Cancelled, it would not tell clients why they have to go.
+            // Shut down gracefully, because cancellation would not send clients a status.
             await services.triggerGracefulShutdown()
             try await group.waitForAll()
             return result
         }
     }
 
-    /// A connection that sends what it is told and gathers what comes.
+    /// A raw TCP client that collects everything it receives.
     struct Client {
         let channel: any Channel
         let received: Received
@@ -66,7 +66,7 @@ struct ServerTests {
 
         func finishSending() async throws { try await channel.close(mode: .output) }
 
-        /// What has come once the server has closed.
+        /// Waits until the server closes the connection, and returns everything received.
         func untilClosed() async throws -> String {
             try await channel.closeFuture.get()
             return received.all
@@ -75,7 +75,7 @@ struct ServerTests {
         func close() async throws { try await channel.close() }
     }
 
-    /// Waits for what other threads are about to do; gives up after 20 s.
+    /// Polls until the condition holds, for up to 20 seconds.
     func eventually(_ holds: () -> Bool) async throws {
         let deadline = ContinuousClock.now + .seconds(20)
         while !holds() {
@@ -125,7 +125,7 @@ struct ServerTests {
         }
     }
 
-    /// The same port takes gRPC calls; going down ends what does not end by itself.
+    /// The same port serves gRPC, and shutdown ends streams that are still open.
     @Test func grpcCallsOnTheSamePort() async throws {
         var routes = GRPCRoutes()
         routes.add(service: "test.Echo", "Now", .immediate { request, _ in request })
@@ -177,7 +177,7 @@ struct ServerTests {
             }
         }
 
-        /// Makes one deadline short, so that a slow machine meets no other.
+        /// Shortens only one timeout, so that a slow machine cannot trigger another.
         func shorten(_ configuration: inout EtcdServerConfiguration) {
             switch self {
             case .silent, .undecided: configuration.limits.undecidedTimeout = .milliseconds(50)
@@ -199,7 +199,7 @@ struct ServerTests {
     func slowClientsAreCut(_ slowness: Slowness) async throws {
         try await serving({ slowness.shorten(&$0) }) { server, _ in
             let client = try await Client(server)
-            // May come too late for a deadline that runs from the start, and is none the worse for it.
+            // The send may fail if the timeout has already fired, which is harmless.
             if !slowness.start.isEmpty { try? await client.send(slowness.start) }
             _ = try await client.untilClosed()
             #expect(slowness.count(server.counters) == 1)

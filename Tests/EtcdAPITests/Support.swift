@@ -4,7 +4,7 @@ import HTTPServer
 import RegdnsTestKit
 import RegistryStore
 
-/// The etcd door over a store of its own, without any listener.
+/// The etcd HTTP handler over its own store, without a listener.
 struct Door {
     let clock = VirtualClock()
     let registry: Registry
@@ -13,7 +13,7 @@ struct Door {
 
     struct Answer {
         let status: Int
-        /// By name in lower case.
+        /// The headers, by lowercase name.
         let fields: [String: String]
         let body: [UInt8]
 
@@ -26,7 +26,7 @@ struct Door {
     ) throws {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
         registry = Registry(layout: layout, node: "test", origin: 7, clock: clock.registryClock)
-        // Small numbers: the store's revision 0 is index 1.
+        // Start the revisions at 1 to keep the numbers small.
         keyspace = Keyspace(
             registry: registry, numbers: RevisionNumbers(startUnixMilliseconds: 1),
             rememberedDirectories: rememberedDirectories, watches: watches, clock: clock.registryClock)
@@ -47,7 +47,7 @@ struct Door {
         return Answer(status: reply.status.code, fields: Self.fields(of: reply), body: bytes)
     }
 
-    /// The answer as the handler gives it, its events not waited for.
+    /// Returns the handler's response without waiting for its events.
     func reply(
         _ method: String, _ target: String, body: [UInt8] = [], fields: [String: String] = [:],
         arrival: EtcdAddress? = nil
@@ -65,7 +65,7 @@ struct Door {
         return fields
     }
 
-    /// Begins to wait at a key.
+    /// Starts a v2 watch on a key.
     func watch(_ key: String, _ query: String = "") async throws -> EtcdEvents {
         let reply = try await reply("GET", "/v2/keys\(key)?wait=true\(query)")
         guard case .events(let events) = reply.body else { throw Missing() }
@@ -83,7 +83,7 @@ struct Door {
     @discardableResult
     func delete(_ key: String) async throws -> Answer { try await send("DELETE", "/v2/keys" + key) }
 
-    /// Lets time pass and ends what is due.
+    /// Advances the clock and expires leases and directories.
     func wait(milliseconds: Int64) {
         clock.advance(milliseconds: milliseconds)
         _ = registry.expireDue()
@@ -92,7 +92,7 @@ struct Door {
 }
 
 extension EtcdHTTPHandler {
-    /// The answer to a request as the port's listener gets it, behind the gate.
+    /// Handles a request as the etcd port's listener would, including authentication.
     func respond(to call: HTTPCall) async -> HTTPAnswer {
         switch plan(call) {
         case .answer(let answer): answer
@@ -109,14 +109,14 @@ let formFields = ["Content-Type": "application/x-www-form-urlencoded"]
 
 struct Missing: Error {}
 
-/// The value of an optional that a test cannot go on without.
+/// Unwraps a value that the test needs, or throws.
 func required<Value>(_ value: Value?) throws -> Value {
     guard let value else { throw Missing() }
     return value
 }
 
 extension SeededRandom {
-    /// Up to `count` bytes, each one of an alphabet.
+    /// Returns up to `count` random bytes from `alphabet`.
     mutating func bytes(upTo count: Int, of alphabet: [UInt8]) -> [UInt8] {
         (0..<below(count + 1)).map { _ in alphabet[below(alphabet.count)] }
     }

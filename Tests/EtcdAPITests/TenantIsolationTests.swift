@@ -53,7 +53,7 @@ struct TenantIsolationTests {
 
     // MARK: History
 
-    @Test("All v2 histories share one memory limit, and the largest ones give way")
+    @Test("All v2 histories share one memory limit, and the largest are trimmed first")
     func historyMemory() async throws {
         let node = try Node(historyBytes: 100_000)
         let quiet = node.keyspace("quiet")

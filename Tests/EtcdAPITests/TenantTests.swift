@@ -9,7 +9,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Tenants of the etcd door: each has keys, directories, watches and leases of its own.
+/// Tests that each tenant has its own keys, directories, watches and leases.
 struct TenantTests {
     private static let (red, blue) = (Namespace("red"), Namespace("blue"))
 
@@ -21,7 +21,7 @@ struct TenantTests {
         tenants = EtcdTenants(door.handler, bound: 2)
     }
 
-    /// Sends a request for a tenant; gives the status and the whole body.
+    /// Sends a request as a tenant, and returns the status and the whole body.
     @discardableResult
     private func send(
         _ method: String, _ target: String, _ form: String = "", of tenant: Namespace
@@ -30,7 +30,7 @@ struct TenantTests {
         return (answer.status.code, try await text(of: answer))
     }
 
-    /// The whole body, also where it comes piece by piece.
+    /// Returns the whole body, even if it is streamed.
     private func text(of answer: HTTPAnswer) async throws -> String {
         let text = GrowingBytes()
         switch answer.body {
@@ -46,7 +46,7 @@ struct TenantTests {
             headers: [.contentType: "application/x-www-form-urlencoded"], body: Array(form.utf8))
     }
 
-    @Test("Keys, directories and leases of a tenant are its own in v2")
+    @Test("Each tenant has its own v2 keys, directories and leases")
     func v2() async throws {
         for tenant in [Self.red, Self.blue, .default] {
             #expect(try await send("PUT", "/v2/keys/a/b", "value=\(tenant.tenant)", of: tenant).status == 201)
@@ -63,7 +63,7 @@ struct TenantTests {
         #expect(door.registry.counts().namespaces == 3)
     }
 
-    @Test("A directory with a ttl ends for a tenant, also when a later process has not been asked for its keys yet")
+    @Test("A tenant's directory expires after a restart, even without a request from that tenant")
     func directoryEnds() async throws {
         try await send("PUT", "/v2/keys/d", "dir=true&ttl=5", of: Self.red)
         try await send("PUT", "/v2/keys/d/k", "value=1", of: Self.red)
@@ -76,7 +76,7 @@ struct TenantTests {
         #expect(door.registry.range(namespace: Self.red, lower: [], upper: nil).totalCount == 0)
     }
 
-    @Test("A watch hears of its own tenant alone, and goes on from the index that it was told")
+    @Test("A watch sees only its own tenant's events, and resumes from the reported index")
     func watches() async throws {
         try await send("PUT", "/v2/keys/k", "value=1", of: Self.red)
         let answer = await tenants.answer(to: Self.call("GET", "/v2/keys/k?wait=true"), of: Self.red)
@@ -96,7 +96,7 @@ struct TenantTests {
         func add(_ more: [UInt8]) { bytes += more }
     }
 
-    @Test("At the bound the tenant that was asked for longest ago makes room, unless it is needed")
+    @Test("At the limit, the least recently used idle tenant is evicted")
     func bound() async throws {
         let third = Namespace("third")
         for form in ["value=0", "value=1&prevExist=true"] {
@@ -106,7 +106,7 @@ struct TenantTests {
         try await send("PUT", "/v2/keys/d", "dir=true&ttl=60", of: Self.blue)
         #expect(try await send("GET", "/v2/keys/", of: third).status == 200)
         #expect(tenants.counts == counts(open: 2, dropped: 1, refused: 0))
-        // Its keys are there as before.
+        // The evicted tenant's keys still exist.
         #expect(try await send("GET", "/v2/keys/k", of: Self.red).status == 200)
         #expect(tenants.counts == counts(open: 2, dropped: 2, refused: 0))
         var counters = EtcdCounters()
@@ -120,7 +120,7 @@ struct TenantTests {
         #expect(try await send("GET", "/v2/keys/", of: Namespace("a\nb")).status == 400)
     }
 
-    /// Keeps notes, and has all else kept at once.
+    /// A fake disk that stores notes and treats every write as durable immediately.
     private final class Notes: RegistryDurability {
         private let notes = Mutex<[[UInt8]: [UInt8]]>([:])
         let position = 0
@@ -133,7 +133,7 @@ struct TenantTests {
         var keptNotes: [[UInt8]: [UInt8]] { notes.withLock { $0 } }
     }
 
-    @Test("A later process knows when the keys of each tenant were created, and keeps no notes of keys that are gone")
+    @Test("Each tenant's createdIndex survives a restart, and notes of deleted keys are discarded")
     func creations() async throws {
         let notes = Notes()
         func start() -> EtcdTenants {
@@ -152,7 +152,7 @@ struct TenantTests {
             created[tenant] = answer.split(separator: #""createdIndex":"#).dropFirst().first?.prefix { $0.isNumber }
         }
         #expect(notes.keptNotes.count == 3)
-        // Gone by another door, while nobody has this tenant's open.
+        // Delete the key directly in the store, bypassing the tenant's v2 handler.
         try door.registry.apply([.delete(namespace: Self.blue, key: Array("/k".utf8))])
         let later = start()
         #expect(notes.keptNotes.count == 2)
@@ -168,7 +168,7 @@ struct TenantTests {
         return counts
     }
 
-    @Test("A tenant whose keys are asked for moves no revision, in a cluster of marked nodes too", arguments: [0, 3])
+    @Test("Opening a tenant does not advance the revision, even on a tagged node", arguments: [0, 3])
     func revisions(mark: UInt8) async throws {
         let door = try V3Door(mark: mark)
         try door.put("k")
@@ -184,7 +184,7 @@ struct TenantTests {
         EtcdV3(keyspace: Keyspace(registry: door.registry, namespace: tenant, clock: door.clock.registryClock))
     }
 
-    @Test("Leases of two tenants may have one number in v3, and never meet")
+    @Test("Two tenants can use the same lease number independently")
     func leases() throws {
         let doors = [v3(.default), v3(Self.red), v3(Self.blue)]
         var grant = EtcdLeaseGrantRequest()
@@ -198,7 +198,7 @@ struct TenantTests {
             #expect(try door.kv.range(.range("k")).kvs.map(\.lease) == [7])
             #expect(try door.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [7])
         }
-        // On disks and between nodes the default tenant's are what clients call them.
+        // The default tenant's lease numbers are also their IDs on disk and between nodes.
         #expect(door.registry.leases(in: .default) == [LeaseID(7)])
         _ = try doors[1].lease.revoke(revoke)
         #expect(throws: GRPCStatus.leaseNotFound) { try doors[1].lease.revoke(revoke) }
@@ -206,7 +206,7 @@ struct TenantTests {
         for (door, count) in zip(doors, [1, 0, 1]) { #expect(try door.kv.range(.range("k")).kvs.count == count) }
     }
 
-    @Test("A tenant does not know the number of another's lease")
+    @Test("A tenant cannot use another tenant's lease")
     func leasesOfOthers() throws {
         let (red, blue) = (v3(Self.red), v3(Self.blue))
         var grant = EtcdLeaseGrantRequest()
@@ -221,7 +221,7 @@ struct TenantTests {
         #expect(throws: GRPCStatus.leaseNotFound) { try blue.kv.put(.put("k", "v", lease: lease)) }
     }
 
-    @Test("Who compacts takes the past from its own tenant alone, but for the default one")
+    @Test("Compaction affects only the calling tenant, unless it is the default tenant")
     func compaction() throws {
         let (own, red, blue) = (v3(.default), v3(Self.red), v3(Self.blue))
         var revisions: [Int64] = []

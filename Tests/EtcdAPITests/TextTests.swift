@@ -3,13 +3,13 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Texts that clients compare or parse: JSON strings, forms, paths.
+/// Tests the text formats that clients compare or parse: JSON strings, forms and paths.
 struct TextTests {
     @Test(arguments: [
         ([0x61, 0x22, 0x5C, 0x2F, 0x08, 0x1F, 0x7F], "\"a\\\"\\\\/\\u0008\\u001f\u{7F}\""),
         ([0xC3, 0xA9, 0xE2, 0x82, 0xAC, 0xF0, 0x9F, 0x98, 0x80], "\"é€😀\""),
         ([0xE2, 0x80, 0xA7, 0xE2, 0x80, 0xA8, 0xE2, 0x80, 0xA9], "\"\u{2027}\\u2028\\u2029\""),
-        // Overlong, surrogate, beyond U+10FFFF, cut short, lone continuation.
+        // Overlong, surrogate, beyond U+10FFFF, truncated, lone continuation byte.
         ([0xC0, 0x80], "\"\\ufffd\\ufffd\""),
         ([0xED, 0xA0, 0x80], "\"\\ufffd\\ufffd\\ufffd\""),
         ([0xF4, 0x90, 0x80, 0x80], "\"\\ufffd\\ufffd\\ufffd\\ufffd\""),
@@ -23,7 +23,7 @@ struct TextTests {
         #expect(String(decoding: json.bytes, as: UTF8.self) == expected)
     }
 
-    /// A cluster can say that a key's time is over while this node's clock still has some left.
+    /// An external cluster can expire a key while this node's clock still shows time left.
     @Test(arguments: [(KeyspaceEvent.Action.expire, false), (.delete, true)])
     func secondsLeftOfWhatEnded(_ action: KeyspaceEvent.Action, _ isShown: Bool) {
         let node = KeyspaceNode(
@@ -64,7 +64,7 @@ struct TextTests {
         #expect(try FormValues.isForm(contentType: type) == isForm)
     }
 
-    /// What reads a request must take any bytes: seeded, so that a failure can be seen again.
+    /// Request parsing must accept arbitrary bytes. The input is seeded so that failures are reproducible.
     @Test(arguments: 0..<64 * SeededRandom.effort)
     func anyBytesAreRead(seed: Int) async throws {
         var random = SeededRandom(seed: UInt64(seed))

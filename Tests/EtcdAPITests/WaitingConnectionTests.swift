@@ -4,7 +4,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Waits over real sockets: the head comes at once, and whoever goes away frees its watch.
+/// Tests v2 waits over real sockets: the head is sent immediately, and a disconnect frees the watch.
 extension ServerTests {
     private func wait(_ query: String, _ version: String = "1.1") -> String {
         "GET /v2/keys/w?wait=true&recursive=true\(query) HTTP/\(version)\r\nHost: x\r\n\r\n"
@@ -52,7 +52,7 @@ extension ServerTests {
         }
     }
 
-    /// As etcd does: a whole answer without an event would be taken for one.
+    /// As in etcd, the response is aborted, because clients would mistake a complete empty response for an event.
     @Test(arguments: ["", "&stream=true"])
     func aShutdownBreaksWaitsOff(_ query: String) async throws {
         let client = try await serving { server, door in
@@ -65,7 +65,7 @@ extension ServerTests {
         #expect(!client.received.all.hasSuffix("0\r\n\r\n"))
     }
 
-    /// In the words of etcd's gateway, and to its end.
+    /// The stream ends normally, with the error line of etcd's gateway.
     @Test func aShutdownEndsWatchesOfTheGatewayWithAnError() async throws {
         let client = try await serving { server, door in
             let client = try await Client(server)

@@ -5,9 +5,9 @@ import Testing
 
 @testable import EtcdAPI
 
-/// `wait` and `stream`: who is woken by what, under which name, and what a watch costs.
+/// Tests `wait` and `stream`: which writes notify which watches, with which action, and the limits on watches.
 struct WatchTests {
-    /// Action and key of an event line.
+    /// Returns the action and key of an event line.
     static func summary(_ line: [UInt8]?) throws -> String {
         let text = String(decoding: try required(line), as: UTF8.self)
         let found = try required(text.firstMatch(of: /^\{"action":"(\w+)","node":\{"key":"([^"]*)"/))
@@ -46,7 +46,7 @@ struct WatchTests {
         #expect(await created.next() == second.body)
     }
 
-    /// What other doors do shows under v2's names: puts as set, removals as delete, ended leases as expire.
+    /// Changes through other APIs get v2 actions: puts are `set`, removals `delete`, and expired leases `expire`.
     @Test func changesOfOtherDoors() async throws {
         let door = try Door()
         let events = try await door.watch("/", "&recursive=true&stream=true")
@@ -86,7 +86,7 @@ struct WatchTests {
         #expect(String(decoding: try required(await events.next()), as: UTF8.self).contains("\"value\":\"2\""))
     }
 
-    /// Which watches a write wakes: the key's own, and recursive ones above unless a hidden name lies between.
+    /// A write notifies the watches on its key, and recursive ones on its ancestors unless a hidden name is in between.
     @Test(arguments: [
         ("/w/a", false, "/w/a", true), ("/w", false, "/w/a", false), ("/w", true, "/w/a", true),
         ("/w/a", true, "/w/ab", false), ("/w/a", false, "/w/b", false), ("/", true, "/w", true),
@@ -120,7 +120,7 @@ struct WatchTests {
         try await door.send("DELETE", "/v2/keys/d?recursive=true")
         for events in waiting { #expect(try Self.summary(await events.next()) == "delete /d") }
         #expect(door.handler.counters.watches == 3)
-        // In retrospect the end of a directory is found for every path below.
+        // In the history, a directory's removal matches every path below it.
         let line = try await door.send("GET", "/v2/keys/d/none?wait=true&waitIndex=2").body
         #expect(try Self.summary(line) == "delete /d")
         for events in sleeping { events.cancel() }
@@ -154,7 +154,7 @@ struct WatchTests {
         }
     }
 
-    /// Small numbers here: the store's revision 0 is index 1.
+    /// Revisions start at 1 in this fixture.
     @Test(arguments: [
         ("0", 200), ("1", 200), ("2", 200), ("3", 200), ("35184372088833", 400), ("18446744073709551615", 400),
     ])
@@ -165,7 +165,7 @@ struct WatchTests {
         #expect(reply.status.code == status)
     }
 
-    /// As after a start with a registry that was kept.
+    /// Simulates a restart with a persisted registry.
     @Test func aLaterKeyspaceKnowsWhatHappenedBefore() async throws {
         let door = try Door()
         for value in 1...3 { try await door.put("/a", "value=\(value)") }
@@ -199,7 +199,7 @@ struct WatchTests {
         #expect(try await door.send("GET", "/v2/keys/big/69?wait=true&waitIndex=60").status == 200)
     }
 
-    // MARK: Bounds
+    // MARK: Limits
 
     @Test func watchesAreBoundedAndFreed() async throws {
         let door = try Door(watches: 3)
@@ -211,7 +211,7 @@ struct WatchTests {
         #expect(refused.text.contains("\"errorCode\":603"))
         #expect(refused.text.contains("\"cause\":\"watchers: at most 3\""))
         #expect(door.handler.counters.watchesRefused == 1)
-        // Letting go of one frees its place.
+        // Releasing a watch frees its slot.
         held.removeLast()
         #expect(door.handler.counters.watches == 2)
         held.append(try await door.watch("/x"))
@@ -257,7 +257,7 @@ struct WatchTests {
 }
 
 extension EtcdEvents {
-    /// What comes after the watch was ended.
+    /// Cancels the watch and returns its next line.
     fileprivate func cancelled() async -> [UInt8]? {
         cancel()
         return await next()

@@ -1,7 +1,7 @@
 import RegistryStore
 import Synchronization
 
-/// Notes how large the changes were that readers saw.
+/// Records the size of each batch that observers see.
 final class Batches: RegistryObserver {
     private let state = Mutex<[Int]>([])
 

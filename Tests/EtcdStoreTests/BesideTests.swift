@@ -5,11 +5,11 @@ import Testing
 
 @testable import EtcdStore
 
-/// What a CoreDNS or a SkyDNS beside this node reads from the same cluster: they know keys and values, no status and no
-/// tags. Each test asks for the names that they would answer.
-@Suite("Beside CoreDNS and SkyDNS", .serialized)
+/// Tests what CoreDNS or SkyDNS would resolve from the same cluster. They read only keys and values, and know nothing
+/// of status or tags.
+@Suite("Sharing a cluster with CoreDNS and SkyDNS", .serialized)
 struct BesideTests {
-    /// A value as CoreDNS and SkyDNS decode it; one that does not decode fails every name above it there.
+    /// A value as CoreDNS and SkyDNS decode it. One that fails to decode breaks every name above it.
     private struct PeerService: Decodable {
         let host: String?
         let port: Int?
@@ -24,16 +24,17 @@ struct BesideTests {
         static let fields = ["host", "port", "priority", "weight", "text", "mail", "ttl", "targetstrip", "group"]
     }
 
-    /// The hosts at every name of skydns.local, as paths from the domain down: those of the key and of all below it.
+    /// Returns the hosts of every name in skydns.local, keyed by path below the domain. A name includes the hosts of
+    /// all keys below it.
     private func names(_ probe: EtcdProbe) async throws -> [String: Set<String>] {
         var names: [String: Set<String>] = [:]
         for pair in try await probe.range("/skydns/local/skydns/").kvs {
             let service = try JSONDecoder().decode(PeerService.self, from: pair.value)
             let members = try #require(try JSONSerialization.jsonObject(with: pair.value) as? [String: Any])
-            // Go finds fields without regard to letter case.
+            // Go matches field names case-insensitively.
             let strangers = members.keys.filter { !PeerService.fields.contains($0) }
             #expect(strangers.allSatisfy { !PeerService.fields.contains($0.lowercased()) })
-            // SkyDNS takes a value without a host for one that points to the root: all there is.
+            // SkyDNS treats a value without a host as pointing to the root, which returns everything.
             let host = try #require(service.host)
             let labels = String(decoding: pair.key, as: UTF8.self).split(separator: "/").dropFirst(3)
             for count in 1...labels.count {
@@ -55,7 +56,7 @@ struct BesideTests {
 
     private let lease = LeaseRequest.own(milliseconds: 60_000)
 
-    @Test("names by service, tag and id; none for what the DNS does not answer")
+    @Test("Instances resolve by service, tag and ID, unless regdns would not resolve them")
     func sameNames() async throws {
         try await withStore { fixture, probe in
             for intent in [
@@ -63,9 +64,9 @@ struct BesideTests {
                 fixture.registration("web", "i2", tags: ["west", "v1"], host: "2001:db8::2", lease: lease),
                 fixture.registration("web", "i3", tags: ["east"], status: "STARTING", host: "10.0.0.3", lease: lease),
                 fixture.registration("named", "n", host: "web.skydns.local", lease: lease),
-                // Its endpoint means nothing to the DNS.
+                // The endpoint is not a host.
                 fixture.registration("opaque", "o", tags: ["east"], host: "", lease: lease),
-                // No DNS labels as they are.
+                // The names are not valid DNS labels.
                 fixture.registration(
                     "My_App.Name", "Inst.One", tags: ["East", "v1.2"], host: "10.0.0.4", lease: lease),
             ] { try await fixture.store.apply([intent]) }
@@ -80,7 +81,7 @@ struct BesideTests {
                 wanted[path] = ["10.0.0.4"]
                 wanted[path + "/inst-one"] = ["10.0.0.4"]
             }
-            // The primary key, whose name the DNS does not have here.
+            // The primary key, which is not a name that regdns serves.
             for path in ["My_App.Name", "My_App.Name/Inst.One"] { wanted[path] = ["10.0.0.4"] }
             wanted["v1-2"] = ["10.0.0.4"]
             #expect(try await names(probe) == wanted)
@@ -94,7 +95,7 @@ struct BesideTests {
         }
     }
 
-    @Test("out of service and back")
+    @Test("An instance's names disappear while it is not UP, and return afterwards")
     func outOfService() async throws {
         try await withStore { fixture, probe in
             let up: Set<String> = ["web", "web/i1", "east", "east/web", "east/web/i1"]
@@ -103,7 +104,7 @@ struct BesideTests {
                 ("UP", lease), ("OUT_OF_SERVICE", .suspended(milliseconds: 60_000)), ("UP", lease), ("STARTING", lease),
                 ("OUT_OF_SERVICE", .suspended(milliseconds: 60_000)), ("STARTING", lease), ("UP", lease), ("UP", lease),
             ] {
-                // As the HTTP door updates.
+                // Update the way the HTTP API does.
                 var intents: [Intent] = []
                 let key = fixture.layout.primaryKey(service: "web", id: "i1")
                 if let previous, previous.key != key {
@@ -125,7 +126,7 @@ struct BesideTests {
                 #expect(fixture.registry.instances(namespace: .default, service: "web").count == 1)
                 previous = entry
             }
-            // Registered again without regard to what is there, and deleted where it is.
+            // Register again unconditionally, then delete the hidden key.
             try await fixture.store.apply([
                 fixture.registration("web", "i1", status: "OUT_OF_SERVICE", lease: .suspended(milliseconds: 60_000))
             ])
@@ -136,7 +137,7 @@ struct BesideTests {
         }
     }
 
-    @Test("other tags under the lease that there is", arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)])
+    @Test("Changing tags replaces the aliases and keeps the lease", arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)])
     func otherTags(first: LeaseRequest) async throws {
         try await withStore { fixture, probe in
             try await fixture.store.apply([fixture.registration("web", "i1", tags: ["east"], lease: first)])
@@ -148,7 +149,7 @@ struct BesideTests {
         }
     }
 
-    @Test("two that would have one alias: the first has it, and the other does not take it away")
+    @Test("When two instances map to one alias, the first keeps it")
     func sharedAlias() async throws {
         try await withStore { fixture, probe in
             try await fixture.store.apply([fixture.registration("a.b", "i", host: "10.0.0.1", lease: lease)])
@@ -161,7 +162,7 @@ struct BesideTests {
                 .delete(namespace: .default, key: fixture.layout.primaryKey(service: "A.b", id: "I"))
             ])
             #expect(try await names(probe)["a-b/i"] == ["10.0.0.1"])
-            // A key that somebody put himself is not replaced either, whatever it is.
+            // A key written by another client is not replaced either.
             try await probe.put("/skydns/local/skydns/east/web/i1", #"{"host":"10.9.9.9"}"#)
             try await fixture.untilEqual(probe)
             try await fixture.store.apply([fixture.registration("web", "i1", tags: ["east"], lease: lease)])

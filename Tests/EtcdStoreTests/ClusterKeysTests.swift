@@ -3,7 +3,7 @@ import Testing
 
 @testable import EtcdStore
 
-/// Which keys of the cluster are which in the copy.
+/// Tests the mapping between cluster keys and registry keys.
 struct ClusterKeysTests {
     private static let other = Namespace("other")
     private let keys = ClusterKeys(
@@ -20,7 +20,7 @@ struct ClusterKeysTests {
     }
 
     @Test(
-        "keys go over into each other",
+        "Keys map in both directions",
         arguments: [
             ("/p/a", false, "/p/a"), ("/p/_x/d/a/b", true, "dir/p/a/b"), ("/p/_x/last", true, "last"),
             ("/p/_x/d/", true, "dir/p/"), ("/p/_x/e", false, "/p/_x/e"),
@@ -33,7 +33,7 @@ struct ClusterKeysTests {
     }
 
     @Test(
-        "keys without a place",
+        "Unmappable keys have no cluster key",
         arguments: [
             (false, "/q/a"), (false, "/p/_x/d/a"), (false, "/p/_x/last"), (true, "dir/q/a"), (true, "dir/p"),
             (true, "other"),
@@ -43,7 +43,7 @@ struct ClusterKeysTests {
     }
 
     @Test(
-        "ranges leave the places of others out, and keep to their own",
+        "A range covers only its own namespace's keys",
         arguments: [
             (false, "/p/a/", "/p/a0", ["/p/a/ /p/a0"]),
             (false, "/p/", "/p0", ["/p/ /p/_x/d/", "/p/_x/d0 /p/_x/last", "/p/_x/lasu /p0"]),

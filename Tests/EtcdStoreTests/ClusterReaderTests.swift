@@ -3,13 +3,13 @@ import Testing
 
 @testable import EtcdStore
 
-@Suite("Reading a key before a cluster is followed", .timeLimit(.minutes(1)))
+@Suite("Reading a key before the cluster is mirrored", .timeLimit(.minutes(1)))
 struct ClusterReaderTests {
     private typealias Member = @Sendable () async -> Result<Int, GRPCStatus>
 
     private static let failure = Result<Int, GRPCStatus>.failure(GRPCStatus(.unavailable, "refused"))
 
-    @Test("The first member that answers is enough, whatever the others do")
+    @Test("The first successful member is enough, even if others hang or fail")
     func first() async {
         let away = Promise<Result<Int, GRPCStatus>>()
         let members: [Member] = [{ await away.wait() }, { Self.failure }, { .success(7) }]
@@ -17,7 +17,7 @@ struct ClusterReaderTests {
         away.fulfil(Self.failure)
     }
 
-    @Test("When none answers the reason is given")
+    @Test("If no member responds, the error is returned")
     func none() async {
         let members: [Member] = [{ Self.failure }, { Self.failure }]
         #expect(await ClusterReader.first(of: members) == Self.failure)

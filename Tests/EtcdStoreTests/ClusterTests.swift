@@ -7,14 +7,14 @@ import Testing
 
 @testable import EtcdStore
 
-/// With real members of etcd. Each ends with the copy being the cluster's content; lookups go on all the time.
-@Suite("Following a real cluster", .serialized)
+/// Tests with real etcd members. Each test looks up a key throughout and ends with the mirror equal to the cluster.
+@Suite("Mirroring a real cluster", .serialized)
 struct ClusterTests {
     private func service(_ number: Int) -> String { #"{"host":"10.0.0.\#(number % 250 + 1)","port":80}"# }
 
     private func path(_ number: Int) -> String { "/skydns/local/skydns/east/rails/\(number)" }
 
-    /// A key that is there all the time.
+    /// A key that always exists.
     private static let steady = "steady/one"
 
     private func fill(_ probe: EtcdProbe, _ count: Int) async throws {
@@ -22,7 +22,7 @@ struct ClusterTests {
         try await probe.put((0..<count).map { (path($0), service($0)) })
     }
 
-    @Test("the releases are what they are called", arguments: EtcdRelease.allCases)
+    @Test("The installed etcd binaries have the expected versions", arguments: EtcdRelease.allCases)
     func releases(release: EtcdRelease) async throws {
         for program in [release.etcd, release.etcdctl] {
             let version = program == release.etcd ? "--version" : "version"
@@ -33,7 +33,7 @@ struct ClusterTests {
         }
     }
 
-    @Test("puts, deletes, transactions and leases arrive as they happened")
+    @Test("Puts, deletes, transactions and leases are mirrored")
     func follows() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -64,7 +64,7 @@ struct ClusterTests {
         await fixture.stop()
     }
 
-    @Test("20,000 keys are listed in pages while they are written", arguments: EtcdRelease.allCases)
+    @Test("20,000 keys are listed in pages during concurrent writes", arguments: EtcdRelease.allCases)
     func pages(on release: EtcdRelease) async throws {
         let cluster = try await EtcdCluster(1, release: release)
         let probe = EtcdProbe(cluster.members[0])
@@ -82,7 +82,7 @@ struct ClusterTests {
         let observer = Batches()
         fixture.registry.addObserver(observer)
         try await fixture.untilLive()
-        // The first content came as one change, never as a half list.
+        // The initial content arrives as one batch, never as a partial list.
         #expect(observer.sizes.first { $0 > 0 } ?? 0 >= 20_001)
         writer.cancel()
         _ = try? await writer.value
@@ -90,7 +90,7 @@ struct ClusterTests {
         await fixture.stop()
     }
 
-    @Test("the member that is watched dies and comes back", arguments: EtcdRelease.allCases)
+    @Test("The mirror stays in sync when the watched member dies and restarts", arguments: EtcdRelease.allCases)
     func memberRestarts(on release: EtcdRelease) async throws {
         let cluster = try await EtcdCluster(3, release: release)
         let probe = EtcdProbe(cluster.members[0])
@@ -116,7 +116,7 @@ struct ClusterTests {
         await fixture.stop()
     }
 
-    @Test("the member that is watched hangs: pings tell, and another is watched")
+    @Test("Pings detect a hung member, and the follower moves to another")
     func memberHangs() async throws {
         let cluster = try await EtcdCluster(3)
         try await fill(EtcdProbe(cluster.members[0]), 50)
@@ -140,7 +140,7 @@ struct ClusterTests {
     }
 
     @Test(
-        "the majority stops: names stay, writes fail at once, and all is well afterwards",
+        "Without a quorum, names still resolve and writes fail quickly, until the cluster recovers",
         arguments: EtcdRelease.allCases)
     func majorityStops(on release: EtcdRelease) async throws {
         let cluster = try await EtcdCluster(3, release: release)
@@ -173,7 +173,7 @@ struct ClusterTests {
         await fixture.stop()
     }
 
-    @Test("a start without a quorum takes one member's state")
+    @Test("A node that starts without a quorum loads one member's state")
     func coldStartWithoutQuorum() async throws {
         let cluster = try await EtcdCluster(3)
         let probe = EtcdProbe(cluster.members[0])
@@ -192,7 +192,7 @@ struct ClusterTests {
         await fixture.stop()
     }
 
-    /// A store that is away while something happens to its cluster.
+    /// Disconnects a store, runs `meanwhile` against the cluster, and waits for the store to catch up.
     private func away(
         on release: EtcdRelease, _ meanwhile: (EtcdProbe, _ lease: Int64) async throws -> Void
     ) async throws -> StoreFixture {
@@ -219,7 +219,7 @@ struct ClusterTests {
         return fixture
     }
 
-    @Test("the cluster forgets what happened while the follower was away", arguments: EtcdRelease.allCases)
+    @Test("The follower lists again if the cluster was compacted while it was disconnected", arguments: EtcdRelease.allCases)
     func compaction(on release: EtcdRelease) async throws {
         let fixture = try await away(on: release) { probe, lease in
             try await probe.revoke(lease)
@@ -231,14 +231,14 @@ struct ClusterTests {
         #expect(fixture.count("lists") == 2)
     }
 
-    @Test("a lease is revoked while the follower is away", arguments: EtcdRelease.allCases)
+    @Test("A lease revoked while the follower is disconnected is picked up by the watch", arguments: EtcdRelease.allCases)
     func revokedWhileAway(on release: EtcdRelease) async throws {
         let fixture = try await away(on: release) { probe, lease in try await probe.revoke(lease) }
         #expect(fixture.entry("leased/a") == nil)
         #expect(fixture.count("lists") == 1, "the watch goes on where it was")
     }
 
-    @Test("a backup is restored: the revision goes back", arguments: EtcdRelease.allCases)
+    @Test("The mirror follows a restored backup to a lower revision", arguments: EtcdRelease.allCases)
     func restore(on release: EtcdRelease) async throws {
         let cluster = try await EtcdCluster(1, release: release)
         let member = cluster.members[0]
@@ -274,7 +274,7 @@ struct ClusterTests {
         await fixture.stop()
     }
 
-    @Test("tokens run out", arguments: EtcdRelease.allCases)
+    @Test("Expired and invalidated tokens are replaced", arguments: EtcdRelease.allCases)
     func tokens(on release: EtcdRelease) async throws {
         let cluster = try await EtcdCluster(1, release: release, flags: ["--auth-token-ttl", "1"])
         try await fill(EtcdProbe(cluster.members[0]), 5)
@@ -285,7 +285,7 @@ struct ClusterTests {
         let probe = EtcdProbe(cluster.members[0], credentials: credentials)
         let fixture = try StoreFixture([cluster.members[0].endpoint], credentials: credentials)
         try await fixture.untilLive()
-        // A token that nobody uses runs out like the store's.
+        // An unused token expires at the same time as the store's.
         let witness = EtcdProbe(cluster.members[0])
         let token = try await authenticate(witness, credentials)
         try await fixture.until("the end of a token") { try await !isTaken(token, by: cluster.members[0]) }
@@ -294,7 +294,7 @@ struct ClusterTests {
         try await probe.put(path(1), "seen by a watch of an old token")
         try await fixture.untilEqual(probe)
 
-        // A member that starts again knows no token of before.
+        // A restarted member has forgotten all tokens.
         try await cluster.members[0].kill()
         try await fixture.until("the loss") { fixture.store.status.staleSeconds != nil }
         try await cluster.start(cluster.members[0])
@@ -305,7 +305,7 @@ struct ClusterTests {
         try await again.put(path(2), "after the restart")
         try await fixture.untilEqual(again)
 
-        // Every change of users makes all tokens old.
+        // Any change to users invalidates all tokens.
         try await cluster.control(["--user", "root:secret", "user", "add", "another:secret"])
         try await fixture.store.apply([fixture.registration("web", "i-3", lease: .own(milliseconds: 60_000))])
         try await again.put(path(3), "after a change of users")
@@ -323,7 +323,7 @@ struct ClusterTests {
         return answer.token
     }
 
-    /// Whether a token still opens the cluster. Asked rarely: each use prolongs its life.
+    /// Whether the cluster still accepts a token. It sleeps first, because each use extends the token's life.
     private func isTaken(_ token: String, by member: EtcdProcess) async throws -> Bool {
         try await Task.sleep(for: .milliseconds(2500))
         let client = try await GRPCClient.connect(host: "127.0.0.1", port: member.clientPort)

@@ -7,9 +7,9 @@ import Testing
 
 @testable import EtcdStore
 
-/// The follower's decisions, by script: no clock, no sockets.
+/// Scripted tests of `FollowerCore`, without a clock or sockets.
 struct CoreTests {
-    /// A core with its time and what it wanted.
+    /// Drives a core with a fake clock and returns its effects as text.
     struct Script {
         var core = FollowerCore(endpoints: 3, range: KeyRange(prefix: Array("/p/".utf8)))
         var random = SeededRandom(seed: 1)
@@ -25,7 +25,7 @@ struct CoreTests {
             return hand(.tick)
         }
 
-        /// Connected, listed at a revision, and watching.
+        /// Connects, lists at a revision and starts watching.
         @discardableResult
         mutating func follow(from revision: Int64, _ kvs: [EtcdKeyValue] = []) -> [String] {
             hand(.start)
@@ -126,7 +126,7 @@ struct CoreTests {
 
     private static let lost = GRPCStatus(.unavailable, "gone")
 
-    @Test("lists in pages of one revision, then watches from the next")
+    @Test("The follower lists in pages at one revision, then watches from the next")
     func start() {
         var script = Script()
         #expect(script.hand(.start) == ["connect 0"])
@@ -146,7 +146,7 @@ struct CoreTests {
         #expect(!script.core.isCurrent)
     }
 
-    @Test("events come by revision, fragments as a whole, repetitions not at all")
+    @Test("Events are grouped by revision, fragments are joined, and duplicates are dropped")
     func events() {
         var script = Script()
         script.follow(from: 40)
@@ -161,14 +161,14 @@ struct CoreTests {
         #expect(hand([("d", 44, false)], fragment: true) == [])
         #expect(script.core.position == 43)
         #expect(hand([("e", 44, false), ("f", 45, false)]) == ["44: +d +e; 45: +f"])
-        // A fragment whose rest never came counts for nothing.
+        // An incomplete fragmented response is discarded.
         #expect(hand([("g", 46, false)], fragment: true) == [])
         script.hand(.failed(Self.lost, epoch: script.core.epoch))
         _ = script.wait(6_000)
         #expect(script.hand(.connected(epoch: script.core.epoch)) == ["watch from 46"])
     }
 
-    @Test("after a loss: another endpoint, the same position; late news of the old connection are ignored")
+    @Test("After a loss the follower resumes at the next endpoint, and ignores late input from the old connection")
     func loss() {
         var script = Script()
         script.follow(from: 40)
@@ -182,7 +182,7 @@ struct CoreTests {
         #expect(script.hand(.watched(Script.created(60), epoch: script.core.epoch)) == ["live"])
     }
 
-    @Test("pauses grow at random up to their bound, and start again after a good watch")
+    @Test("The backoff grows randomly up to its limit, and resets after a long-lived watch")
     func backoff() {
         var script = Script()
         script.hand(.start)
@@ -207,7 +207,7 @@ struct CoreTests {
         for case .wake(let pause) in effects { #expect(pause <= 50) }
     }
 
-    @Test("cancelled: what was compacted is listed, all else is tried again")
+    @Test("A compacted watch triggers a list, and any other cancellation a reconnect")
     func cancelled() {
         var script = Script()
         script.follow(from: 40)
@@ -228,10 +228,10 @@ struct CoreTests {
                 == "lost: unavailable: the watch was cancelled: etcdserver: permission denied")
     }
 
-    @Test("a revision, a term or a cluster that is not what it was: a list decides")
+    @Test("A lower revision or term, or a different cluster ID, triggers a list")
     func otherHistory() {
         for (created, listed, expected) in [
-            // A member that is behind, and a cluster that is not.
+            // The member is behind, but the cluster is not.
             (Script.created(30), Script.page(41), "replace by 0 at 41"),
             (Script.created(60, term: 1), Script.page(60), "replace by 0 at 60"),
             // A restored backup.
@@ -249,12 +249,12 @@ struct CoreTests {
             let effects = script.hand(.page(listed, isAudit: false, epoch: script.core.epoch))
             #expect(effects.contains(expected), "\(effects)")
             #expect((doubt + effects).contains("history changed") == expected.hasSuffix("restarting"))
-            // The same member may still be behind: it was just asked, so it is not doubted again.
+            // The member may still be behind, but it has just served the list, so it is not checked again.
             #expect(script.hand(.watched(created, epoch: script.core.epoch)) == ["live"])
         }
     }
 
-    @Test("cold without a quorum: one member's state after ten seconds, and it says so")
+    @Test("A cold start without a quorum accepts one member's state after ten seconds, with a warning")
     func cold() {
         var script = Script()
         script.hand(.start)
@@ -270,13 +270,13 @@ struct CoreTests {
             script.hand(.page(Script.page(9), isAudit: false, epoch: script.core.epoch))
                 == ["stale list", "replace by 0 at 9 restarting", "watch from 10"])
         #expect(!script.core.isCurrent)
-        // With content there is no hurry any more.
+        // Once there is content, no serializable list is needed.
         script.hand(.failed(Self.lost, epoch: script.core.epoch))
         _ = script.wait(60_000)
         #expect(script.hand(.connected(epoch: script.core.epoch)) == ["watch from 10"])
     }
 
-    @Test("long pages are halved, compacted lists begin again, refused tokens are forgotten")
+    @Test("Oversized pages are halved, compacted lists restart, and rejected tokens are discarded")
     func listTrouble() {
         var script = Script()
         script.hand(.start)
@@ -293,7 +293,7 @@ struct CoreTests {
                 .contains("forget token"))
     }
 
-    @Test("a silent watch is asked, and given up")
+    @Test("A silent watch gets progress requests and is then abandoned")
     func silence() {
         var script = Script()
         script.follow(from: 40)
@@ -313,7 +313,7 @@ struct CoreTests {
         #expect(script.wait(5_500).first == "lost: unavailable: timed out creating the watch")
     }
 
-    @Test("every ten minutes everything is compared beside the watch")
+    @Test("An audit compares all keys every ten minutes while the watch runs")
     func audit() {
         var script = Script()
         script.follow(from: 40)
@@ -336,7 +336,7 @@ struct CoreTests {
         #expect(script.wait(600).contains("repair by 2 at 50, 1 deleted since"))
     }
 
-    @Test("random events never confuse it", arguments: 0..<50 * SeededRandom.effort)
+    @Test("The follower's invariants hold for random inputs", arguments: 0..<50 * SeededRandom.effort)
     func random(round: Int) {
         var dice = SeededRandom(seed: UInt64(round))
         var script = Script()

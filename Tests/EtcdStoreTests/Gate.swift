@@ -1,9 +1,9 @@
 import NIOCore
 import Synchronization
 
-/// The network between a store and its cluster, which a test can cut.
+/// Lets a test cut the network between a store and its cluster.
 final class Gate: Sendable {
-    /// Thrown at who connects while it is shut.
+    /// Thrown for connection attempts while the network is cut.
     struct Shut: Error {}
 
     private struct State {
@@ -21,7 +21,7 @@ final class Gate: Sendable {
         }
     }
 
-    /// Cuts all connections and lets none through.
+    /// Closes all connections and rejects new ones.
     func shut() {
         let channels = state.withLock { state in
             state.isShut = true

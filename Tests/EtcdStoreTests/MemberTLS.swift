@@ -4,15 +4,15 @@ import TLS
 
 @testable import EtcdStore
 
-/// The certificates of a cluster's listeners for clients, and of a client that they take.
+/// The certificates of a cluster's client listeners, and of a client that they accept.
 struct MemberTLS: Sendable {
     let authority: TestAuthority
     let server: TestAuthority.Identity
-    /// Nil when nobody asks who clients are.
+    /// Nil if client certificates are not required.
     let administrator: TestAuthority.Identity?
     let client: ClientTLS
 
-    /// - Parameter demandsCertificates: from clients; then common names are users of the cluster.
+    /// - Parameter demandsCertificates: Whether clients need a certificate, whose common name is then their etcd user.
     init(demandsCertificates: Bool = false) async throws {
         authority = try await TestAuthority()
         server = try await authority.issue("server", names: "DNS:localhost,IP:127.0.0.1")
@@ -42,7 +42,7 @@ extension TLSParts {
 }
 
 extension ClientTLS {
-    /// As the store's: for an authority's servers, and with a certificate of ours.
+    /// Returns client TLS settings like the store's: a trusted CA and an optional client certificate.
     static func reading(_ authority: TestAuthority, _ identity: TestAuthority.Identity? = nil) throws -> ClientTLS {
         try ClientTLS(try .reading(authority, identity), protocols: ["h2"])
     }

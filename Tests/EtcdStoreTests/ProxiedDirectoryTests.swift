@@ -8,10 +8,10 @@ import Testing
 
 @testable import EtcdStore
 
-/// Directories of the v2 API with a real cluster as the store.
-@Suite("Directories of v2 in a real cluster", .serialized, .timeLimit(.minutes(2)))
+/// Tests v2 directories with a real cluster as the store.
+@Suite("v2 directories in a real cluster", .serialized, .timeLimit(.minutes(2)))
 struct ProxiedDirectoryTests {
-    /// Two nodes in front of one cluster.
+    /// Runs `body` with two nodes that share one cluster.
     private func withNodes(_ body: (ProxyFixture, ProxyFixture, EtcdProbe) async throws -> Void) async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -43,13 +43,13 @@ struct ProxiedDirectoryTests {
         String(decoding: try #require(await events.next()), as: UTF8.self)
     }
 
-    /// Waits until a node has come as far as another's answer.
+    /// Waits until a node's mirror reaches the index of another node's response.
     private func catchUp(_ node: ProxyFixture, with answer: ProxyFixture.Answer) async throws {
         let index = try #require(answer.fields[FieldName("X-Etcd-Index")].flatMap { Int64($0) })
         try await node.fixture.until("the other node's write") { node.fixture.registry.revision >= index }
     }
 
-    @Test("a directory that one node puts is the other's too, and a node's that starts later")
+    @Test("A directory created on one node is visible on others, including one that starts later")
     func shared() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -66,7 +66,7 @@ struct ProxiedDirectoryTests {
         #expect(try await other.http(.put, path("/e"), "value=1").value("errorCode") == "102")
         #expect(try await other.http(.put, path("/e"), "dir=true&prevExist=false").value("errorCode") == "105")
 
-        // Other clients of the cluster see two keys, which are JSON; the doors of names see none.
+        // Other clients of the cluster see two keys with JSON values. The default namespace has none.
         let kvs = try await probe.range("/skydns/_regdns/").kvs
         #expect(
             kvs.map { String(decoding: $0.key, as: UTF8.self) } == [
@@ -96,7 +96,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("keys that regdns needs for itself are refused, in either copy")
+    @Test("Reserved keys cannot be written through either mirror")
     func reserved() async throws {
         try await withNodes { one, _, _ in
             for (path, form) in [
@@ -109,7 +109,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("a directory's time takes all below it, in one transaction, whoever put it")
+    @Test("A directory expires with its contents in one transaction, whichever node wrote them")
     func expiry() async throws {
         try await withNodes { one, other, probe in
             let events = try await watch(other, path())
@@ -133,7 +133,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("a directory whose time ended while no node was there ends when one comes")
+    @Test("A directory that expired while no node was running is removed when one starts")
     func expiryWhileAway() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -150,7 +150,7 @@ struct ProxiedDirectoryTests {
         await later.stop()
     }
 
-    @Test("a ttl is set anew and taken away by another node")
+    @Test("Another node can change or remove a directory's TTL")
     func update() async throws {
         try await withNodes { one, other, _ in
             let made = try await one.http(.put, path("/t"), "dir=true&ttl=1")
@@ -168,7 +168,7 @@ struct ProxiedDirectoryTests {
             let renewed = try await one.http(.get, path("/t")).value("node", "ttl").flatMap(Int.init)
             #expect((60...70).contains(try #require(renewed)))
             let stays = try await other.http(.put, path("/t"), "prevExist=true")
-            // A refresh wakes nobody.
+            // A refresh does not notify watches.
             let line = try await line(events)
             let index = try #require(stays.value("node", "modifiedIndex"))
             #expect(line.contains(#""modifiedIndex":\#(index),"#), "\(line)")
@@ -176,7 +176,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("watches at another node hear of directories what the writer's hear")
+    @Test("Watches on other nodes see the same directory events as the writer's")
     func told() async throws {
         try await withNodes { one, other, _ in
             try await catchUp(other, with: try await one.http(.put, path("/f"), "value=x"))
@@ -198,7 +198,7 @@ struct ProxiedDirectoryTests {
             var names: [String] = []
             while names.count < 10 {
                 let (line, same) = (try await line(heard), try await line(elsewhere))
-                // The index of creation of what other nodes update is not known everywhere.
+                // Other nodes do not always know the createdIndex of an updated key, so none is updated here.
                 #expect(line == same)
                 let value = try JSONSerialization.jsonObject(with: Data(line.utf8))
                 let event = try #require(value as? [String: Any])
@@ -215,7 +215,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("deleting everything below the prefix leaves nothing, and the copy goes on")
+    @Test("Deleting everything under the prefix removes keys and directories, and the mirror continues")
     func deleteAll() async throws {
         try await withNodes { one, other, probe in
             _ = try await one.http(.put, path("/e"), "dir=true")
@@ -228,7 +228,7 @@ struct ProxiedDirectoryTests {
                 ])
             try await catchUp(other, with: deleted)
             #expect(try await other.http(.get, path("/e")).status == 404)
-            // As another client of the cluster does it.
+            // Delete the way a v3 client would.
             let again = try await one.http(.put, path("/e"), "dir=true")
             try await catchUp(other, with: again)
             let client = try await one.client()
@@ -243,7 +243,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("one of many nodes' writers who create a directory wins")
+    @Test("Only one of many concurrent directory creations succeeds across nodes")
     func race() async throws {
         try await withNodes { one, other, probe in
             let created = await withTaskGroup(of: Int.self) { group in
@@ -262,7 +262,7 @@ struct ProxiedDirectoryTests {
         }
     }
 
-    @Test("a key whose lease ran out ends with an expiry, one that was deleted with a deletion")
+    @Test("An expired key produces an expire event, and a deleted key a delete event")
     func keyExpiry() async throws {
         try await withNodes { one, other, probe in
             let events = try await watch(one, path(), "&recursive=true&stream=true")

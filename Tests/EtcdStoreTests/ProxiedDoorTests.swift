@@ -10,8 +10,8 @@ import Testing
 
 @testable import EtcdStore
 
-/// The JSON gateway and the v2 API in front of a real cluster.
-@Suite("The etcd port's HTTP in front of a real cluster", .serialized, .timeLimit(.minutes(2)))
+/// Tests the JSON gateway and the v2 API with a real cluster as the store.
+@Suite("The etcd port's HTTP APIs with a real cluster", .serialized, .timeLimit(.minutes(2)))
 struct ProxiedDoorTests {
     private func withProxy(_ body: (ProxyFixture, EtcdProbe) async throws -> Void) async throws {
         let cluster = try await EtcdCluster(1)
@@ -28,7 +28,7 @@ struct ProxiedDoorTests {
     private let directory = "/skydns/local/skydns/d"
     private func path(_ name: String) -> String { "/v2/keys\(directory)/\(name)" }
 
-    @Test("the gateway's answers are the cluster's")
+    @Test("The gateway returns the cluster's responses")
     func gateway() async throws {
         try await withProxy { proxy, probe in
             let put = try await proxy.http(
@@ -49,7 +49,7 @@ struct ProxiedDoorTests {
         }
     }
 
-    @Test("a lock has one holder over the gateway too, and who goes away waits no more")
+    @Test("A gateway lock has one holder, and a client that disconnects leaves the queue")
     func gatewayLock() async throws {
         try await withProxy { proxy, probe in
             let name = base64("lock")
@@ -62,7 +62,7 @@ struct ProxiedDoorTests {
             let held = try await lock(71)
             #expect(held.value("key") == base64("lock/47"))
 
-            // Over a connection, which its client then closes.
+            // Use a real connection, which the client then closes.
             let client = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .connect(host: "127.0.0.1", port: proxy.server.addresses[0].port).get()
             let body = #"{"name":"\#(name)","lease":"72"}"#
@@ -84,7 +84,7 @@ struct ProxiedDoorTests {
         }
     }
 
-    @Test("users and members over the gateway are the cluster's")
+    @Test("User, member and snapshot calls through the gateway reach the cluster")
     func gatewayUsers() async throws {
         try await withProxy { proxy, _ in
             #expect(try await proxy.http(.post, "/v3/auth/user/add", #"{"name":"u","password":"p"}"#).status == 200)
@@ -104,7 +104,7 @@ struct ProxiedDoorTests {
         }
     }
 
-    @Test("a watch over the gateway")
+    @Test("A gateway watch streams the cluster's events")
     func gatewayWatch() async throws {
         try await withProxy { proxy, probe in
             let body = #"{"create_request":{"key":"\#(base64(directory))","range_end":"\#(base64(directory + "0"))"}}"#
@@ -124,7 +124,7 @@ struct ProxiedDoorTests {
         }
     }
 
-    @Test("v2 writes are the cluster's: indices, comparisons, leases")
+    @Test("v2 writes use the cluster's indices, comparisons and leases")
     func v2Writes() async throws {
         try await withProxy { proxy, probe in
             let set = try await proxy.http(.put, path("a"), "value=1&ttl=60")
@@ -145,7 +145,7 @@ struct ProxiedDoorTests {
             #expect(swapped.status == 200 && swapped.value("action") == "compareAndSwap")
             #expect(swapped.value("node", "createdIndex") == "\(kv.modRevision)")
             #expect(swapped.value("prevNode", "value") == "1")
-            // Without a ttl the old lease is gone.
+            // A write without a TTL removes the old lease.
             #expect(try await probe.range("\(directory)/a").kvs.first?.lease == 0)
 
             let posted = try await proxy.http(.post, path("queue"), "value=x")
@@ -163,7 +163,7 @@ struct ProxiedDoorTests {
         }
     }
 
-    @Test("one of many who create or swap at once wins, past this node's copy")
+    @Test("Only one of many concurrent creates or swaps succeeds, even if the mirror lags")
     func v2Races() async throws {
         try await withProxy { proxy, probe in
             let created = await withTaskGroup(of: Int.self) { group in
@@ -177,7 +177,7 @@ struct ProxiedDoorTests {
             }
             #expect(created.sorted() == [201] + Array(repeating: 412, count: 15))
 
-            // Each adds one, as long as it takes.
+            // Each task retries until it has made ten increments.
             _ = try await proxy.http(.put, path("count"), "value=0")
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for _ in 0..<4 {
@@ -209,7 +209,7 @@ struct ProxiedDoorTests {
         }
     }
 
-    @Test("v2 waits hear what v2 writers did by its name, and others' puts as set")
+    @Test("v2 watches see the action of v2 writes, and other clients' puts as set")
     func v2Waits() async throws {
         try await withProxy { proxy, probe in
             func next(_ query: String = "") async throws -> EtcdEvents {
@@ -227,10 +227,10 @@ struct ProxiedDoorTests {
             try await probe.put("\(directory)/a", "2")
             event = try await heard()
             #expect(event.hasPrefix(#"{"action":"set""#) && event.contains(#""value":"2""#))
-            // In retrospect, from the cluster's revisions.
+            // Replay from the history, using the cluster's revisions.
             waiting = try await next("&waitIndex=\(index + 1)")
             #expect(try await heard() == event)
-            // What was before this node listed is not known.
+            // Events from before this node's initial list are not available.
             let cleared = try await proxy.http(.get, "/v2/keys\(directory)?wait=true&waitIndex=1")
             #expect(cleared.status == 400 && cleared.value("errorCode") == "401")
             waiting = try await next()

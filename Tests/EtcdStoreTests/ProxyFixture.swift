@@ -10,13 +10,13 @@ import Testing
 
 @testable import EtcdStore
 
-/// An etcd port in front of a cluster, with the store that follows the same cluster.
+/// An etcd port that proxies to a cluster, and the store that mirrors that cluster.
 final class ProxyFixture: Sendable {
     let fixture: StoreFixture
     let handler: EtcdHTTPHandler
     let server: EtcdServer
     private let task: Task<Void, any Error>
-    /// Ends directories as the server does.
+    /// Expires directories, as the server does.
     private let directories: Task<Void, Never>
     private let wide: Task<Void, Never>
 
@@ -88,7 +88,7 @@ final class ProxyFixture: Sendable {
     /// A gRPC client of the port.
     func client(_ change: (inout GRPCClientConfiguration) -> Void = { _ in }) async throws -> GRPCClient {
         var configuration = GRPCClientConfiguration()
-        // A loaded machine is no error here.
+        // Allow for a heavily loaded machine.
         configuration.connectTimeout = .seconds(20)
         change(&configuration)
         return try await GRPCClient.connect(
@@ -100,7 +100,7 @@ final class ProxyFixture: Sendable {
         let fields: HTTPFields
         let text: String
 
-        /// A member of the answer's JSON, by names down the tree.
+        /// Returns the JSON field at a path in the response.
         func value(_ path: String...) -> String? {
             var value: Any? = try? JSONSerialization.jsonObject(with: Data(text.utf8))
             for name in path { value = (value as? [String: Any])?[name] }
@@ -108,7 +108,7 @@ final class ProxyFixture: Sendable {
         }
     }
 
-    /// Asks over HTTP/1.1; a body for `/v2` is a form.
+    /// Sends an HTTP request. For `/v2` paths the body is a form.
     func http(_ method: RequestMethod, _ path: String, _ body: String = "") async throws -> Answer {
         let reply = await begin(method, path, body)
         var text = ""
@@ -119,7 +119,7 @@ final class ProxyFixture: Sendable {
         return Answer(status: reply.status.code, fields: reply.headers, text: text)
     }
 
-    /// The same without waiting for events.
+    /// Like `http`, but does not wait for events.
     func begin(_ method: RequestMethod, _ path: String, _ body: String = "") async -> EtcdReply {
         var call = HTTPCall(method: method, target: path, body: Array(body.utf8))
         if path.hasPrefix("/v2") { call.headers[.contentType] = "application/x-www-form-urlencoded" }
@@ -137,7 +137,7 @@ extension GRPCClient {
         return try ClusterConnection.message(in: bytes)
     }
 
-    /// How a call ends that must not end well.
+    /// Makes a call that is expected to fail, and returns its status.
     func failure(_ path: String, _ request: some Message, timeout: Duration = .seconds(10)) async throws -> GRPCStatus {
         do {
             _ = try await unary("/etcdserverpb.\(path)", ClusterConnection.bytes(of: request), timeout: timeout)

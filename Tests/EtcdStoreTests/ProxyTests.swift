@@ -11,8 +11,8 @@ import Testing
 
 @testable import EtcdStore
 
-/// The etcd port in front of a real cluster, over gRPC.
-@Suite("Passing v3 calls on to a real cluster", .serialized, .timeLimit(.minutes(2)))
+/// Tests gRPC on the etcd port with a real cluster as the store.
+@Suite("Proxying v3 calls to a real cluster", .serialized, .timeLimit(.minutes(2)))
 struct ProxyTests {
     private func withProxy(_ body: (ProxyFixture, EtcdCluster, GRPCClient) async throws -> Void) async throws {
         let cluster = try await EtcdCluster(1)
@@ -34,7 +34,7 @@ struct ProxyTests {
 
     private func key(_ path: String) -> String { "\(StoreFixture.prefix)local/skydns/\(path)" }
 
-    /// Reads and refusals: what they are made of does not change the cluster.
+    /// Reads and failing requests, none of which changes the cluster.
     private var questions: [(path: String, request: any Message)] {
         var all = EtcdRangeRequest()
         all.key = Data([0])
@@ -62,7 +62,7 @@ struct ProxyTests {
         ]
     }
 
-    @Test("answers and refusals are the cluster's, byte for byte")
+    @Test("Responses and errors equal the cluster's, byte for byte")
     func sameAnswers() async throws {
         try await withProxy { proxy, cluster, client in
             let member = cluster.members[0]
@@ -89,7 +89,7 @@ struct ProxyTests {
         }
     }
 
-    @Test("what was acknowledged is in the copy, and keys beside it need no waiting")
+    @Test("An acknowledged write is in the mirror, and writes outside the mirror do not wait")
     func writesShow() async throws {
         try await withProxy { proxy, _, client in
             let fixture = proxy.fixture
@@ -120,7 +120,7 @@ struct ProxyTests {
                 let _: EtcdPutResponse = try await client.call("KV/Put", put("/else/\(number)", ""))
                 let _: EtcdDeleteRangeResponse = try await client.call("KV/DeleteRange", delete)
             }
-            // Waiting for what never comes would take 1 s each.
+            // Each of these would take 1 s if it waited for the mirror.
             #expect(ContinuousClock.now - before < .seconds(10))
             #expect(fixture.count("late_writes") == 0)
         }
@@ -139,15 +139,15 @@ struct ProxyTests {
         return stream
     }
 
-    @Test("a watch whose client reads nothing until 10,000 events are there")
+    @Test("A watch delivers 10,000 events to a client that starts reading late")
     func slowWatch() async throws {
         try await withProxy { proxy, cluster, client in
-            // Small, so that the events have to wait in the cluster.
+            // Use a small window so that the events back up in the cluster.
             let slow = try await proxy.client { $0.streamWindow = 65_536 }
             let stream = try await watch(slow)
             let filler = String(repeating: "x", count: 1_000)
             try await EtcdProbe(cluster.members[0]).put((0..<10_000).map { (key("w\($0)"), "\($0) \(filler)") })
-            // Others are not held up.
+            // Other clients are not blocked.
             let _: EtcdRangeResponse = try await client.call("KV/Range", rangeOfOne, timeout: .seconds(5))
             try await proxy.fixture.until("the last event in the copy") { proxy.fixture.entry("w9999") != nil }
             // Each transaction's events are a message of 100 kB; all but a few of the 100 wait in the cluster.
@@ -170,7 +170,7 @@ struct ProxyTests {
         return request
     }
 
-    @Test("a cluster that is killed ends streams and calls with Unavailable, and is found again")
+    @Test("Killing the cluster fails calls and streams with Unavailable, and the proxy reconnects")
     func killed() async throws {
         try await withProxy { proxy, cluster, client in
             let member = cluster.members[0]
@@ -202,7 +202,7 @@ struct ProxyTests {
         }
     }
 
-    @Test("where nobody listens calls end at once")
+    @Test("Calls fail immediately if no member is listening")
     func nobody() async throws {
         let port = try await FreePorts.take(1)[0]
         let proxy = try await ProxyFixture([.init(host: "127.0.0.1", port: port)])
@@ -217,7 +217,7 @@ struct ProxyTests {
         await proxy.stop()
     }
 
-    @Test("a member without a quorum is left for one that has it")
+    @Test("The proxy moves to another member when its member dies")
     func quorumElsewhere() async throws {
         let cluster = try await EtcdCluster(3)
         let proxy = try await ProxyFixture(cluster.members.map(\.endpoint))
@@ -236,7 +236,7 @@ struct ProxyTests {
         await proxy.stop()
     }
 
-    @Test("the store's credentials are its own; a client's token goes with its calls")
+    @Test("The client's token is forwarded, and the store's credentials are not")
     func credentials() async throws {
         let cluster = try await EtcdCluster(1)
         try await cluster.control(["user", "add", "root:secret"])

@@ -4,11 +4,11 @@ import Testing
 
 @testable import EtcdStore
 
-/// What the cluster refuses for a moment, and what for good.
-@Suite("Refusals of the cluster")
+/// Tests which cluster errors are temporary and which are permanent.
+@Suite("Cluster errors")
 struct RefusalTests {
     @Test(
-        "Each refusal says when to come again",
+        "Each temporary error has a retry delay",
         arguments: [
             (GRPCStatus(.resourceExhausted, "etcdserver: too many requests"), 1...2, "busy"),
             (GRPCStatus(.resourceExhausted, "too many pending lease renewals (limit 65536)"), 1...2, "busy"),
@@ -28,7 +28,7 @@ struct RefusalTests {
     }
 
     @Test(
-        "What is too large is not worth another try",
+        "A request that is too large is a permanent error",
         arguments: [
             GRPCStatus(.invalidArgument, "etcdserver: request is too large"),
             GRPCStatus(.resourceExhausted, "grpc: received message larger than max (2097200 vs. 2097152)"),

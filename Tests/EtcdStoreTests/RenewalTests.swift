@@ -5,9 +5,9 @@ import Testing
 
 @testable import EtcdStore
 
-@Suite("Renewals whose tokens end", .serialized)
+@Suite("Lease renewals with expiring tokens", .serialized)
 struct RenewalTests {
-    /// Registers instances with leases of their own, behind a member that looks at the tokens of renewals.
+    /// Registers instances with their own leases, through a member that checks the token of each renewal.
     private func withRenewals(
         on release: EtcdRelease, _ body: (StoreFixture, RenewalTokens, _ ids: [String]) async throws -> Void
     ) async throws {
@@ -18,7 +18,7 @@ struct RenewalTests {
         let member = try await StrictMember(cluster.members[0])
         let credentials = EtcdStoreConfiguration.Credentials(user: "root", password: "secret")
         let fixture = try StoreFixture([member.endpoint], credentials: credentials) {
-            // What counts here is the outcome, however slow the machine is.
+            // Only the outcome matters here, however slow the machine is.
             $0.writeDeadline = .seconds(20)
         }
         try await fixture.untilLive()
@@ -31,7 +31,7 @@ struct RenewalTests {
         withExtendedLifetime((cluster, member)) {}
     }
 
-    /// Heartbeats of all at once, over all streams.
+    /// Sends heartbeats for all instances concurrently, which uses every stream.
     private func renew(_ ids: [String], of fixture: StoreFixture) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for id in ids {
@@ -41,7 +41,7 @@ struct RenewalTests {
         }
     }
 
-    @Test("Heartbeats go on when the token of their stream has ended", arguments: EtcdRelease.allCases)
+    @Test("Heartbeats continue after their stream's token expires", arguments: EtcdRelease.allCases)
     func renewals(on release: EtcdRelease) async throws {
         try await withRenewals(on: release) { fixture, tokens, ids in
             try await renew(ids, of: fixture)
@@ -59,7 +59,7 @@ struct RenewalTests {
         }
     }
 
-    @Test("A heartbeat whose client has gone leaves the others alone", .timeLimit(.minutes(2)))
+    @Test("A cancelled heartbeat does not affect the others", .timeLimit(.minutes(2)))
     func cancelled() async throws {
         try await withRenewals(on: .new) { fixture, _, ids in
             for _ in 0..<20 {
@@ -73,7 +73,7 @@ struct RenewalTests {
         }
     }
 
-    @Test("A heartbeat that comes after the end is refused, and waits for nobody", .timeLimit(.minutes(2)))
+    @Test("A heartbeat after shutdown fails instead of hanging", .timeLimit(.minutes(2)))
     func afterTheEnd() async throws {
         let cluster = try await EtcdCluster(1)
         let endpoint = cluster.members[0].endpoint
@@ -88,7 +88,7 @@ struct RenewalTests {
         withExtendedLifetime(cluster) {}
     }
 
-    @Test("A member that takes no token is not asked for ever", .timeLimit(.minutes(2)))
+    @Test("Retries stop if the member rejects every token", .timeLimit(.minutes(2)))
     func hopeless() async throws {
         try await withRenewals(on: .new) { fixture, tokens, ids in
             tokens.takeNone(true)

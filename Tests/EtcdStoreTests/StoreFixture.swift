@@ -10,10 +10,10 @@ import Testing
 
 @testable import EtcdStore
 
-/// A store that follows a cluster, with the registry that is its copy.
+/// A store that mirrors a cluster, and its registry.
 final class StoreFixture: Sendable {
     static let prefix = "/skydns/"
-    /// Of every wait.
+    /// The default timeout for waits.
     static let patience: Duration = .seconds(60)
 
     let registry: Registry
@@ -42,13 +42,13 @@ final class StoreFixture: Sendable {
 
     deinit { task.cancel() }
 
-    /// Ends the store and waits for its end.
+    /// Stops the store and waits for it to finish.
     func stop() async {
         task.cancel()
         await task.value
     }
 
-    /// One of the store's counters.
+    /// Returns one of the store's counters.
     func count(_ name: String) -> Int { store.counters.values.first { $0.name == name }?.value ?? -1 }
 
     func key(_ path: String) -> [UInt8] { Array("\(Self.prefix)local/skydns/\(path)".utf8) }
@@ -57,7 +57,7 @@ final class StoreFixture: Sendable {
         entry(path).map { String(decoding: registry.value(of: $0), as: UTF8.self) }
     }
 
-    /// What an HTTP door wishes when an instance is registered.
+    /// Returns the intent that the HTTP API creates for a registration.
     func registration(
         _ service: String, _ id: String, tags: [String] = [], status: String = "UP", host: String = "10.0.0.1",
         lease: LeaseRequest, preconditions: [Precondition] = []
@@ -70,7 +70,7 @@ final class StoreFixture: Sendable {
             lease: lease, preconditions: preconditions)
     }
 
-    /// Waits until something holds; fails the test when it does not in time.
+    /// Polls until the condition holds, and fails the test on timeout.
     func until(
         _ what: String, within patience: Duration = StoreFixture.patience,
         sourceLocation: SourceLocation = #_sourceLocation, _ condition: () async throws -> Bool
@@ -89,7 +89,7 @@ final class StoreFixture: Sendable {
         try await until("a watch", sourceLocation: sourceLocation) { store.status.staleSeconds == nil }
     }
 
-    /// Every scenario ends so: the copy is what a Range of the prefix says.
+    /// Waits until the mirror equals a range read of the prefix. Every scenario ends with this check.
     func untilEqual(_ probe: EtcdProbe, sourceLocation: SourceLocation = #_sourceLocation) async throws {
         try await until("the table is the cluster's content", sourceLocation: sourceLocation) {
             let wanted = try await probe.range(Self.prefix).kvs.map { MirroredValue($0) }
@@ -98,7 +98,7 @@ final class StoreFixture: Sendable {
         #expect(registry.inconsistency == nil, sourceLocation: sourceLocation)
     }
 
-    /// The whole copy as the cluster would say it.
+    /// The whole mirror, with the cluster's keys.
     var content: [MirroredValue] {
         registry.namespaces().flatMap { registry.range(namespace: $0, lower: [], upper: nil).entries }.map { entry in
             MirroredValue(
@@ -108,7 +108,7 @@ final class StoreFixture: Sendable {
     }
 }
 
-/// Looks a key up without a pause while a cluster is in trouble: it must always be there.
+/// Looks up a key continuously during a cluster failure, and expects it to exist every time.
 final class Lookups: Sendable {
     private let misses = Atomic<Int>(0)
     private let total = Atomic<Int>(0)

@@ -9,8 +9,8 @@ import Synchronization
 
 @testable import EtcdStore
 
-/// A member that looks at the token of each renewal, as etcd does since 3.4.42, 3.5.28 and 3.6.9: a real one of before,
-/// behind a relay that looks in its place.
+/// Simulates a member that checks the token of each renewal, as etcd does since 3.4.42, 3.5.28 and 3.6.9. It is a proxy
+/// that does the check in front of a real, older member.
 final class StrictMember: Sendable {
     let tokens = RenewalTokens()
     private let link: Task<Void, Never>
@@ -46,7 +46,7 @@ final class StrictMember: Sendable {
     }
 }
 
-/// The tokens that renewals come with.
+/// Tracks and validates the tokens of renewals.
 final class RenewalTokens: Sendable {
     private struct State {
         var seen: Set<String> = []
@@ -58,15 +58,15 @@ final class RenewalTokens: Sendable {
 
     private let state = Mutex(State())
 
-    /// Renewals refused so far.
+    /// The number of renewals rejected so far.
     var refusals: Int { state.withLock { $0.refusals } }
-    /// Tokens asked for so far.
+    /// The number of tokens requested so far.
     var authentications: Int { state.withLock { $0.authentications } }
 
-    /// All tokens that have come so far are too old from now on.
+    /// Expires every token seen so far.
     func end() { state.withLock { $0.ended = $0.seen } }
 
-    /// Whether no token is taken, however new it is.
+    /// Sets whether to reject all tokens, including new ones.
     func takeNone(_ takesNone: Bool) { state.withLock { $0.takesNone = takesNone } }
 
     fileprivate func takes(_ token: String) -> Bool {
@@ -100,7 +100,7 @@ final class RenewalTokens: Sendable {
     }
 }
 
-/// A call that goes on as long as its token is taken.
+/// A keep-alive stream that fails once its token is rejected.
 private final class GuardedRenewals: GRPCStreamHandler {
     private let stream: any GRPCServerStream
     private let relay: any GRPCStreamHandler

@@ -9,7 +9,7 @@ import Testing
 
 @testable import EtcdStore
 
-/// With real members whose clients speak TLS.
+/// Tests with real members that require TLS.
 @Suite("TLS to a real cluster", .serialized, .timeLimit(.minutes(2)))
 struct TLSTests {
     private static let steady = "/skydns/local/skydns/steady/one"
@@ -21,7 +21,7 @@ struct TLSTests {
         }
     }
 
-    /// Lists, watches, writes, renews and proxies; ends with the copy being the cluster's content.
+    /// Lists, watches, writes and renews, and checks that the mirror equals the cluster.
     private func useEverything(_ proxy: ProxyFixture, _ probe: EtcdProbe) async throws {
         let fixture = proxy.fixture
         try await fixture.untilLive()
@@ -33,7 +33,7 @@ struct TLSTests {
         try await fixture.untilEqual(probe)
     }
 
-    @Test("list, watch, write, renew, proxy; a member that restarts is found again", arguments: [false, true])
+    @Test("Lists, watches, writes, renewals and proxying work over TLS, also after a member restarts", arguments: [false, true])
     func serverCertificate(withPassword: Bool) async throws {
         let tls = try await MemberTLS()
         let cluster = try await EtcdCluster(1, tls: tls)
@@ -65,7 +65,7 @@ struct TLSTests {
     }
 
     @Test(
-        "members that demand certificates: the common name is the user, and its roles count",
+        "With client certificates, the common name is the user and its roles apply",
         arguments: EtcdRelease.allCases)
     func commonNames(release: EtcdRelease) async throws {
         let tls = try await MemberTLS(demandsCertificates: true)
@@ -81,7 +81,7 @@ struct TLSTests {
         }
         let root = try await ProxyFixture([cluster.members[0].endpoint]) { $0.use(tls.client) }
         try await useEverything(root, cluster.probe())
-        // Without a token a client of the etcd port is whom this node's certificate says.
+        // A client without a token acts as the user in this node's certificate.
         let caller = try await root.client()
         let answer: EtcdPutResponse = try await caller.call("KV/Put", put("proxied", "1"))
         #expect(root.fixture.entry("proxied")?.modRevision == answer.header.revision)
@@ -100,7 +100,7 @@ struct TLSTests {
         await reader.stop()
     }
 
-    /// Waits for the problem that the follower tells and that who calls past it is told, too.
+    /// Expects the same error in the follower's status and in a proxied call.
     private func expectProblem(
         _ expected: String, at endpoint: EtcdStoreConfiguration.Endpoint, _ client: ClientTLS,
         sourceLocation: SourceLocation = #_sourceLocation
@@ -121,7 +121,7 @@ struct TLSTests {
         await proxy.stop()
     }
 
-    @Test("servers whose certificates are not good, each with its reason")
+    @Test("Each kind of bad server certificate is reported with its reason")
     func badServers() async throws {
         let tls = try await MemberTLS()
         let cluster = try await EtcdCluster(1, tls: tls)
@@ -144,7 +144,7 @@ struct TLSTests {
             "the server closed the connection during the TLS handshake; does it use TLS?", at: endpoint, tls.client)
     }
 
-    @Test("members that demand a certificate which we have not, or which they do not trust")
+    @Test("A missing or untrusted client certificate is reported")
     func badClients() async throws {
         let tls = try await MemberTLS(demandsCertificates: true)
         let cluster = try await EtcdCluster(1, tls: tls)
@@ -157,7 +157,7 @@ struct TLSTests {
             "the server rejected our client certificate", at: endpoint, try .reading(tls.authority, identity))
     }
 
-    @Test("a member that is not trusted is passed over for one that is")
+    @Test("An untrusted member is skipped in favour of a trusted one")
     func oneIsGood() async throws {
         let bad = try await EtcdCluster(1, tls: try await MemberTLS())
         let tls = try await MemberTLS()
@@ -171,7 +171,7 @@ struct TLSTests {
         await proxy.stop()
     }
 
-    @Test("new certificates count from the next connection on; broken ones change nothing")
+    @Test("New certificates apply from the next connection, and invalid ones are rejected")
     func renewal() async throws {
         let tls = try await MemberTLS()
         let cluster = try await EtcdCluster(1, tls: tls)
@@ -186,7 +186,7 @@ struct TLSTests {
         try await fixture.until("another connection") { fixture.count("connects") == 2 }
         try await fixture.untilLive()
 
-        // The cluster changes its authority.
+        // The cluster switches to another CA.
         let next = try await TestAuthority("Next")
         let identity = try await next.issue("server", names: "IP:127.0.0.1")
         for (new, old) in [(identity.certificate, tls.server.certificate), (identity.key, tls.server.key)] {
@@ -204,8 +204,8 @@ struct TLSTests {
         await fixture.stop()
     }
 
-    /// The handshake is within the time for connecting.
-    @Test("a member that takes connections and hangs")
+    /// The connect timeout covers the handshake.
+    @Test("A member that accepts connections and then hangs times out")
     func hangs() async throws {
         let tls = try await MemberTLS()
         let cluster = try await EtcdCluster(1, tls: tls)

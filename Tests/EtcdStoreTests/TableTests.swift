@@ -5,7 +5,7 @@ import Testing
 
 @testable import EtcdStore
 
-/// How lists and events become the copy, without a cluster.
+/// Tests how lists and events are applied to the mirror, without a cluster.
 struct TableTests {
     private let table: ClusterTable
 
@@ -30,7 +30,7 @@ struct TableTests {
         }
     }
 
-    @Test("a list becomes the content by its differences alone, in one change")
+    @Test("A list is applied as its differences, in one batch")
     func replace() {
         _ = table.replace([value("a", 1), value("b", 2), value("c", 3)], revision: 3, restarts: true)
         let observer = Batches()
@@ -44,7 +44,7 @@ struct TableTests {
         #expect(content.isEmpty)
     }
 
-    @Test("events that the table has already are dropped")
+    @Test("Duplicate events are dropped")
     func repetitions() {
         _ = table.replace([value("a", 5)], revision: 5, restarts: true)
         #expect(table.apply(.init(revision: 4, changes: [delete("a")])).changed == 0)
@@ -54,11 +54,11 @@ struct TableTests {
         #expect(table.apply(.init(revision: 7, changes: [delete("a")])).changed == 1)
     }
 
-    @Test("a repair brings what was missed, and takes nothing back that came after the list")
+    @Test("A repair applies missed changes and preserves those newer than the list")
     func repair() {
         _ = table.replace(
             [value("gone", 2), value("same", 3), value("old", 4), value("deleted", 5)], revision: 10, restarts: true)
-        // After the list of revision 12: `new` was put, `newer` changed, `deleted` went.
+        // After the list at revision 12, `new` was created, `newer` changed and `deleted` was deleted.
         _ = table.apply(.init(revision: 13, changes: [.put(value("new", 13))]))
         _ = table.apply(.init(revision: 14, changes: [.put(value("newer", 14))]))
         _ = table.apply(.init(revision: 15, changes: [delete("deleted")]))
@@ -71,7 +71,7 @@ struct TableTests {
         #expect(table.repair(list, revision: 12, deletedSince: [Array("/p/deleted".utf8): 15]).changed == 0)
     }
 
-    @Test("a list of anything over anything", arguments: 0..<20)
+    @Test("Any random list replaces any earlier content", arguments: 0..<20)
     func random(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
         var revision: Int64 = 1

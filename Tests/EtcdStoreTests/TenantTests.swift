@@ -7,7 +7,7 @@ import Testing
 
 @testable import EtcdStore
 
-/// Where tenants have their keys in a cluster. Pure.
+/// Tests where the cluster stores tenants' keys, without a cluster.
 struct TenantPlaceTests {
     private static let root = "/p/_regdns/tenants/"
     private let keys = ClusterKeys(
@@ -21,7 +21,7 @@ struct TenantPlaceTests {
     private func text(_ bytes: [UInt8]?) -> String? { bytes.map { String(decoding: $0, as: UTF8.self) } }
 
     @Test(
-        "A tenant's name is one part of the path",
+        "A tenant's name is encoded as one path component",
         arguments: [
             ("team", "team"), ("a/b", "a%2Fb"), ("..", "%2E%2E"), ("é", "%C3%A9"), ("a%2Fb", "a%252Fb"),
             ("etcd v2 directories", "etcd%20v2%20directories"),
@@ -41,7 +41,7 @@ struct TenantPlaceTests {
     }
 
     @Test(
-        "What nobody here would write stays an ordinary key of the cluster",
+        "A key that regdns would not write stays in the default namespace",
         arguments: [
             "team", "team/keys", "team/keys/", "team/other/a", "default/keys/a", "te%61m/keys/a", "/keys/a",
             "a b/keys/a",
@@ -52,7 +52,7 @@ struct TenantPlaceTests {
         #expect(keys.there(.default, key) == key)
     }
 
-    @Test("Ranges of a tenant stay with its keys, and those of the default one leave them out")
+    @Test("A tenant's ranges cover only its keys, and the default tenant's ranges exclude them")
     func ranges() {
         let spans = keys.there(Namespace("t"), KeyRange(lower: [], upper: nil))
         #expect(spans == [KeyRange(prefix: Array("\(Self.root)t/keys/".utf8))])
@@ -63,7 +63,7 @@ struct TenantPlaceTests {
         #expect(own.count == 3 && !own.contains { $0.contains(Array("\(Self.root)t/keys/a".utf8)) })
     }
 
-    @Test("Batches tell of a tenant's keys first, and of the default tenant before all others")
+    @Test("Batches list the default tenant first, and tenants' keys before their directories")
     func order() {
         let (a, b) = (Namespace("a"), Namespace("b"))
         let directories = [Namespace.default, a, b].map { $0.with(.directories) }
@@ -73,7 +73,7 @@ struct TenantPlaceTests {
     }
 }
 
-/// Tenants with an etcd cluster as the store.
+/// Tests tenants with an etcd cluster as the store.
 @Suite("Tenants in a real cluster", .serialized)
 struct ClusterTenantTests {
     private static let team = Namespace("team/é")
@@ -90,7 +90,7 @@ struct ClusterTenantTests {
         return .put(namespace: namespace, key: key, value: value, lease: lease)
     }
 
-    @Test("Registrations of a tenant are its own, at every node that follows the cluster")
+    @Test("A tenant's registrations are isolated on every node that mirrors the cluster")
     func registrations() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -109,13 +109,13 @@ struct ClusterTenantTests {
         #expect(
             added.map { String(decoding: $0.key, as: UTF8.self) } == ["\(Self.place)keys//skydns/local/skydns/web/i"])
 
-        // A tenant that the other node had not heard of.
+        // The other node has not seen this tenant before.
         try await there.until("the tenant") { there.registry.entry(namespace: Self.team, id: "i") != nil }
         #expect(there.registry.instances(namespace: .default).count == 1)
         #expect(there.registry.counts().namespaces == 2)
         try await there.store.renew(namespace: Self.team, id: "i")
 
-        // Again: the same lease. It is the tenant's.
+        // Registering again reuses the lease, which belongs to the tenant.
         try await there.store.apply([registration(there, "i", in: Self.team)])
         let lease = try #require(there.registry.entry(namespace: Self.team, id: "i")?.lease)
         #expect(lease == entry.lease)
@@ -131,7 +131,7 @@ struct ClusterTenantTests {
         }
     }
 
-    @Test("A node that starts later reads all tenants, and makes good what it has missed")
+    @Test("A node that starts later loads all tenants and follows their changes")
     func lists() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -146,7 +146,7 @@ struct ClusterTenantTests {
         await fixture.stop()
     }
 
-    @Test("A range takes what nobody here wrote among the tenants' places, and leaves what is a tenant's")
+    @Test("A range delete removes stray keys under the tenants' prefix, but not tenants' keys")
     func strays() async throws {
         let cluster = try await EtcdCluster(1)
         let probe = EtcdProbe(cluster.members[0])
@@ -163,7 +163,7 @@ struct ClusterTenantTests {
         await fixture.stop()
     }
 
-    @Test("A tenant has etcd's v2 API over its part of the cluster, directories with an end included")
+    @Test("A tenant can use the v2 API on its part of the cluster, including expiring directories")
     func v2() async throws {
         let cluster = try await EtcdCluster(1)
         let fixture = try StoreFixture([cluster.members[0].endpoint], adjust: Self.configure)
@@ -181,7 +181,7 @@ struct ClusterTenantTests {
         #expect(await send("PUT", "/v2/keys/d/k", "value=1").status.code == 201)
         #expect(await send("GET", "/v2/keys/d/k").status.code == 200)
         #expect(fixture.registry.range(namespace: .default, lower: [], upper: nil).totalCount == 0)
-        // The cluster's own v3 API knows no tenants.
+        // The cluster's v3 API has no tenants.
         #expect(await send("POST", "/v3/kv/range", #"{"key":"AA=="}"#).status.code == 412)
         try await fixture.until("the directory's end") {
             _ = await tenants.expireDirectories(through: fixture.store)

@@ -7,8 +7,8 @@ import Testing
 
 @testable import EtcdStore
 
-/// v2 keys beside those that are followed for names.
-@Suite("v2 keys beside the prefix, in a real cluster", .serialized, .timeLimit(.minutes(2)))
+/// Tests v2 keys outside the service prefix.
+@Suite("v2 keys outside the prefix, in a real cluster", .serialized, .timeLimit(.minutes(2)))
 struct WideKeyspaceTests {
     private func withProxy(
         keysMax: Int = 10_000, idleMilliseconds: Int64 = 600_000,
@@ -29,7 +29,7 @@ struct WideKeyspaceTests {
         return (node["nodes"] as? [[String: Any]] ?? []).compactMap { $0["key"] as? String }
     }
 
-    @Test("they are the cluster's, written, read, listed, watched and deleted as others are")
+    @Test("Keys outside the prefix can be written, read, listed, watched and deleted")
     func keysAndDirectories() async throws {
         try await withProxy { proxy, probe in
             try await probe.put("/services/web/a", "10.0.0.1:80")
@@ -46,7 +46,7 @@ struct WideKeyspaceTests {
             _ = try await proxy.http(.put, "/v2/keys/skydns/local/skydns/x", "value=1")
             _ = try await proxy.http(.put, "/v2/keys/skydns/local/skydns/d", "dir=true")
 
-            // The root has all, the directories of names too, as soon as their writer was answered.
+            // The root lists everything, including directories under the prefix, as soon as the write returns.
             let root = try await proxy.http(.get, "/v2/keys/")
             #expect(try keys(root) == ["/made", "/message", "/services", "/skydns"])
             let all = try await proxy.http(.get, "/v2/keys/?recursive=true")
@@ -64,12 +64,12 @@ struct WideKeyspaceTests {
             #expect(try await probe.range("/services").kvs.isEmpty)
             let counts = try #require(proxy.handler.counters.wide)
             #expect(counts.starts == 1 && counts.isFollowed && counts.refused == 0)
-            // Nothing of it is a name.
+            // None of these keys is in the main mirror.
             #expect(proxy.fixture.content.allSatisfy { $0.key.starts(with: StoreFixture.prefix.utf8) })
         }
     }
 
-    @Test("a directory of names ends once, and is told of as such in both copies", .timeLimit(.minutes(1)))
+    @Test("A directory under the prefix expires once, with the same event in both mirrors", .timeLimit(.minutes(1)))
     func endsOfNames() async throws {
         try await withProxy { proxy, _ in
             for _ in 0..<3 {
@@ -93,7 +93,7 @@ struct WideKeyspaceTests {
         }
     }
 
-    @Test("a directory of names goes with its operation at the root as well")
+    @Test("A watch on the root sees a directory under the prefix deleted as one event")
     func operationsOfNames() async throws {
         try await withProxy { proxy, _ in
             _ = try await proxy.http(.put, "/v2/keys/skydns/local/skydns/d/a", "value=1")
@@ -108,7 +108,7 @@ struct WideKeyspaceTests {
         }
     }
 
-    @Test("more than may be followed is refused, and names are served on")
+    @Test("Requests are rejected if the cluster is too large to mirror, and service keys still work")
     func tooMuch() async throws {
         try await withProxy(keysMax: 20) { proxy, probe in
             for number in 0..<30 { try await probe.put("/registry/\(number)", "x") }
@@ -125,7 +125,7 @@ struct WideKeyspaceTests {
         }
     }
 
-    @Test("a copy that grows beyond its bound is given up, and those who wait are told")
+    @Test("A mirror that outgrows its limit is stopped, and its watches end")
     func growth() async throws {
         try await withProxy(keysMax: 20) { proxy, probe in
             let waiting = await proxy.begin(.get, "/v2/keys/services?wait=true&recursive=true")
@@ -141,7 +141,7 @@ struct WideKeyspaceTests {
         }
     }
 
-    @Test("what nobody asks for is let go, and followed again when somebody does")
+    @Test("An idle mirror is stopped, and restarted by the next request")
     func idle() async throws {
         try await withProxy(idleMilliseconds: 500) { proxy, _ in
             _ = try await proxy.http(.put, "/v2/keys/a", "value=1")

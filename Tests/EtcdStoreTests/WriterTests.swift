@@ -5,10 +5,10 @@ import Testing
 
 @testable import EtcdStore
 
-/// What doors write, in a real cluster for each test.
+/// Tests writes, with a real cluster for each test.
 @Suite("Writing to a real cluster", .serialized)
 struct WriterTests {
-    /// Starts a cluster and a store that follows it, and checks at the end that both say the same.
+    /// Starts a cluster and a store that mirrors it, and checks at the end that they are equal.
     private func withStore(
         adjust: (inout EtcdStoreConfiguration) -> Void = { _ in },
         _ body: (StoreFixture, EtcdProbe) async throws -> Void
@@ -26,7 +26,7 @@ struct WriterTests {
         try #require(fixture.entry(path)?.lease)
     }
 
-    @Test("a registration is there for its writer at once, with a lease of its own")
+    @Test("A registration is visible to its writer immediately and has its own lease")
     func registers() async throws {
         try await withStore { fixture, probe in
             let store = fixture.store
@@ -38,15 +38,15 @@ struct WriterTests {
             #expect(receipt.changes.count == 1)
             #expect(receipt.changes[0].current?.modRevision == entry.modRevision)
             #expect(receipt.changes[0].current?.lease == entry.lease)
-            // As in a store of our own: known to be a dialect's, found by its id, tags answered by the view.
+            // As in the built-in store, the entry is a registration and can be found by its ID.
             #expect(entry.storedValue == nil)
             #expect(fixture.registry.entry(namespace: .default, id: "i-1") === entry)
             let lease = try #require(entry.lease)
             #expect(fixture.registry.lease(lease)?.lengthMilliseconds == 60_000)
             #expect(try await probe.timeToLive(lease.rawValue).granted == 60)
-            // What older CoreDNS and SkyDNS take for the TTL.
+            // SkyDNS and older CoreDNS use these bits as the TTL.
             #expect(UInt32(truncatingIfNeeded: lease.rawValue) == 60)
-            // For a CoreDNS beside: one alias per tag under the same lease, which regdns reads past.
+            // For CoreDNS, each tag has an alias with the same lease, which regdns ignores.
             let alias = try #require(fixture.entry("blue/web/i-1"))
             #expect(alias.lease == lease)
             #expect(alias.content == .opaque)
@@ -63,7 +63,7 @@ struct WriterTests {
         }
     }
 
-    @Test("registered again: the same lease for the same length, another for another")
+    @Test("Registering again reuses the lease only if the length is the same")
     func registersAgain() async throws {
         try await withStore { fixture, probe in
             func register(_ seconds: Int64, tags: [String]) async throws -> LeaseID {
@@ -83,7 +83,7 @@ struct WriterTests {
                 try await probe.timeToLive(first.rawValue).left < 0
             }
             #expect(fixture.entry("web/i-1")?.lease == second)
-            // Revoked by somebody else: the heartbeat is told, and who registers again is there again.
+            // After another client revokes the lease, the heartbeat fails and registering again works.
             try await probe.revoke(second.rawValue)
             try await fixture.until("the deletion") { fixture.entry("web/i-1") == nil }
             await #expect(throws: RegistryError.self) {
@@ -93,7 +93,7 @@ struct WriterTests {
         }
     }
 
-    @Test("an id that moves to another service leaves its old key")
+    @Test("Moving an ID to another service deletes its old key")
     func moves() async throws {
         try await withStore { fixture, _ in
             try await fixture.store.apply([fixture.registration("web", "i-1", lease: .own(milliseconds: 60_000))])
@@ -103,7 +103,7 @@ struct WriterTests {
         }
     }
 
-    @Test("conditions hold in the cluster, not only in the copy")
+    @Test("Conditions are checked by the cluster, not only by the mirror")
     func conditions() async throws {
         try await withStore { fixture, probe in
             let key = fixture.key("counter")
@@ -118,7 +118,7 @@ struct WriterTests {
             await #expect(throws: RegistryError.self) { _ = try await put("1", [.absent]) }
             _ = try await put("1", [.modRevision(created.revision)])
             await #expect(throws: RegistryError.self) { _ = try await put("2", [.modRevision(created.revision)]) }
-            // Twenty writers add one each; whoever is overtaken looks again. None is lost.
+            // Twenty writers increment once each and retry on conflict. No increment is lost.
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for _ in 0..<20 {
                     group.addTask {
@@ -137,7 +137,7 @@ struct WriterTests {
                 try await group.waitForAll()
             }
             #expect(fixture.value("counter") == "21")
-            // Deletion with a condition, by a range, and of what is not there.
+            // Delete with a condition, by range, and of a missing key.
             await #expect(throws: RegistryError.self) {
                 try await fixture.store.apply([.delete(namespace: .default, key: key, preconditions: [.value([1])])])
             }
@@ -149,7 +149,7 @@ struct WriterTests {
         }
     }
 
-    @Test("leases by themselves")
+    @Test("Leases can be granted, shared, renewed and revoked")
     func leases() async throws {
         try await withStore { fixture, _ in
             let lease = try await fixture.store.grantLease(id: LeaseID(4711), milliseconds: 60_000)
@@ -176,9 +176,9 @@ struct WriterTests {
         }
     }
 
-    @Test("a thousand registrations and heartbeats at once")
+    @Test("A thousand concurrent registrations and heartbeats succeed")
     func many() async throws {
-        // What counts here is that nothing is lost, however slow the disk is.
+        // Only completeness matters here, however slow the disk is.
         try await withStore(adjust: { $0.writeDeadline = .seconds(20) }) { fixture, _ in
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for number in 0..<1000 {
@@ -186,7 +186,7 @@ struct WriterTests {
                         try await fixture.store.apply([
                             fixture.registration("web", "i-\(number)", lease: .own(milliseconds: 60_000))
                         ])
-                        // A writer does not wait for longer than a second until the copy has what it wrote.
+                        // A write waits at most one second for the mirror, so it may not be visible yet.
                         try await fixture.until("i-\(number)") { fixture.entry("web/i-\(number)") != nil }
                         try await fixture.store.renew(namespace: .default, id: "i-\(number)")
                     }
@@ -198,7 +198,7 @@ struct WriterTests {
         }
     }
 
-    @Test("what this node does not follow is refused by name")
+    @Test("Writes outside the mirrored keys are rejected as invalid")
     func refusals() async throws {
         try await withStore { fixture, _ in
             for intent in [

@@ -6,9 +6,9 @@ import Testing
 @testable import Eureka
 @testable import HTTPServer
 
-/// The same instances through all doors.
+/// Instances are shared between the Eureka API and the other APIs.
 struct AcrossDoorsTests {
-    @Test("an instance of Amalgam8's API has an address, a port and a vip here")
+    @Test("An instance from the HTTP API has an address, a port and a VIP address in Eureka")
     func native() async throws {
         let bench = try EurekaBench()
         for (value, type, host, port, secure) in [
@@ -31,7 +31,7 @@ struct AcrossDoorsTests {
             #expect(vip.at("applications.application.0.name")?.stringValue == "WEB")
         }
         #expect(try await bench.json("/eureka/apps/web").at("application.instance")?.arrayValue?.count == 1)
-        // Renewed, taken out and back by Eureka's clients.
+        // Eureka clients can renew it, take it out of service and restore it.
         #expect(await bench.ask(.put, "/eureka/apps/WEB/n1?lastDirtyTimestamp=5").status == .ok)
         #expect(await bench.ask(.put, "/eureka/apps/WEB/n1/status?value=OUT_OF_SERVICE").status == .ok)
         #expect(bench.registry.instances(namespace: .default).map(\.isAnswered) == [false])
@@ -42,7 +42,7 @@ struct AcrossDoorsTests {
         #expect(entry.instance?.endpoint == "odd value")
     }
 
-    @Test("an application joins the service that others have registered under its name")
+    @Test("An application joins an existing service with the same name in lower case")
     func joining() async throws {
         let bench = try EurekaBench()
         func services() -> [String] { bench.registry.serviceNames(namespace: .default) }
@@ -52,7 +52,7 @@ struct AcrossDoorsTests {
         let native = #"{"service_name":"web","endpoint":{"type":"tcp","value":"10.0.0.1:80"}}"#
         #expect(await bench.ask(.post, "/api/v1/instances", native).status == .created)
         #expect(services() == ["WEB", "web"])
-        // The client registers again when it is told that it is not there.
+        // The 404 makes the client register again.
         #expect(await bench.ask(.put, "/eureka/apps/WEB/i1").status == .notFound)
         try await bench.register("WEB", "i1")
         #expect(services() == ["web"])
@@ -65,7 +65,7 @@ struct AcrossDoorsTests {
         #expect(await bench.ask(.delete, "/eureka/apps/WEB/i1").status == .ok)
     }
 
-    @Test("a value of SkyDNS's users is an instance, and only its own door changes it")
+    @Test("A SkyDNS value can be read, renewed and deleted, but not changed")
     func etcd() async throws {
         let bench = try EurekaBench()
         try bench.registry.apply([
@@ -85,13 +85,13 @@ struct AcrossDoorsTests {
         #expect(bench.registry.instances(namespace: .default).isEmpty)
     }
 
-    @Test("an instance of Eureka survives the form that etcd's clients see")
+    @Test("A Eureka instance survives a round trip through its etcd value")
     func form() async throws {
         let bench = try EurekaBench()
         try await bench.register("web", "i1", #","metadata":{"amalgam8.tags":"v1"},"asgName":"g""#)
         let entry = try #require(bench.registry.instances(namespace: .default).first)
         #expect(entry.key == Array("/skydns/local/skydns/web/web:i1".utf8))
-        // A blank more, so that it is another value and has to be read.
+        // Append a space so that the value differs and must be parsed.
         let bytes = SkyDNSMessage.encode(try #require(entry.registration)) + [0x20]
         try bench.registry.apply([.put(namespace: .default, key: entry.key, value: .bytes(bytes), lease: .keep)])
         let view = try #require(try await bench.instance("WEB", "i1"))
@@ -101,7 +101,7 @@ struct AcrossDoorsTests {
     }
 
     @Test(
-        "the endpoint is host and port, and the DNS answers with the address",
+        "The endpoint is hostName and port, and the instance resolves to ipAddr",
         arguments: [
             ("h1", "10.1.0.2", "h1:8080", ServiceHost.ipv4(0x0a01_0002)),
             ("2001:db8::1", "2001:db8::1", "[2001:db8::1]:8080", .ipv6(0x2001_0db8_0000_0000, 1)),
@@ -117,7 +117,7 @@ struct AcrossDoorsTests {
         #expect(registration.port == 8080)
     }
 
-    @Test("both dialects renew, change and end the same instance")
+    @Test("Both dialects renew, change and cancel the same instance")
     func dialects() async throws {
         let bench = try EurekaBench()
         let amalgam8 = "/api/eureka/default/v2"
@@ -127,7 +127,7 @@ struct AcrossDoorsTests {
         #expect(await bench.ask(.put, "\(amalgam8)/apps/WEB/i1").status == .gone)
         #expect(await bench.ask(.put, "\(amalgam8)/apps/Web/i1/status?value=OUT_OF_SERVICE").status == .ok)
         #expect(try await bench.status("WEB", "i1") == "OUT_OF_SERVICE")
-        // Amalgam8 lets what is out of service rest, and a change by the other dialect does not end that.
+        // Amalgam8 suspends the lease while out of service, and a change through Netflix's dialect does not resume it.
         _ = await bench.ask(.put, "/eureka/apps/WEB/i1/metadata?a=1")
         bench.clock.advance(milliseconds: 3_600_000)
         _ = bench.registry.expireDue()
@@ -138,7 +138,7 @@ struct AcrossDoorsTests {
         #expect(await bench.ask(.delete, "\(amalgam8)/apps/Web/i1").status == .gone)
     }
 
-    /// Takes every token for its own namespace.
+    /// Treats every token as a namespace name.
     private struct Trusting: Authenticator {
         func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
             if case .token(let token) = credentials, !token.isEmpty { return .now(.namespace(Namespace(token))) }
@@ -146,7 +146,7 @@ struct AcrossDoorsTests {
         }
     }
 
-    @Test("the token is in the path unless there is a header")
+    @Test("The token is read from the path unless there is an Authorization header")
     func tokens() async throws {
         let bench = try EurekaBench(authenticator: Trusting())
         try await bench.register("web", "i1", at: "/api/eureka/one/v2")

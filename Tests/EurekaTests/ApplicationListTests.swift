@@ -5,7 +5,7 @@ import Testing
 @testable import Eureka
 @testable import HTTPServer
 
-/// What is read of other servers of Eureka.
+/// Parsing of application lists from remote Eureka servers.
 struct ApplicationListTests {
     private static func instance(_ id: String, _ more: String = "") -> String {
         #"{"instanceId":"\#(id)","hostName":"h\#(id).example","app":"WEB","ipAddr":"10.0.0.\#(id)","#
@@ -17,7 +17,7 @@ struct ApplicationListTests {
     }
 
     @Test(
-        "One thing where lists are usual, none, and XML",
+        "Single objects, lists, empty lists and XML are accepted",
         arguments: [
             (list(#"{"name":"WEB","instance":\#(instance("1"))}"#), ["WEB/1"]),
             (list(#"[{"name":"WEB","instance":[\#(instance("1")),\#(instance("2"))]}]"#), ["WEB/1", "WEB/2"]),
@@ -42,7 +42,7 @@ struct ApplicationListTests {
     }
 
     @Test(
-        "What is no list of applications is refused with a reason",
+        "An invalid application list is rejected with a reason",
         arguments: [
             ("", "returned invalid JSON"), ("{", "returned invalid JSON"), ("[]", "did not return a Eureka"),
             (#"{"applications":[]}"#, "did not return a Eureka"), ("<a/>", "did not return a Eureka"),
@@ -53,7 +53,7 @@ struct ApplicationListTests {
         #expect(fault?.reason.hasPrefix(reason) == true, "\(fault?.reason ?? "")")
     }
 
-    @Test("Instances that cannot be registered are named; what a server mirrors itself is left out")
+    @Test("Invalid instances are reported, and mirrored ones are skipped silently")
     func leftOut() throws {
         let broken = #"{"instanceId":"3","app":"WEB","hostName":"x"}"#
         let mirrored = Self.instance("2", #","metadata":{"regdns-mirror":"eureka"}"#)
@@ -65,7 +65,7 @@ struct ApplicationListTests {
         #expect(ApplicationList.hash(of: instances) == "UP_3_")
     }
 
-    @Test("A server that tells no changes is known by its hash code or its version")
+    @Test("A server without deltas is recognized by its hash code or version")
     func changes() throws {
         func has(_ text: String) throws -> Bool { try ApplicationList(parsing: Array(text.utf8)).hasChanges }
         #expect(try has(Self.list("[]")))
@@ -74,7 +74,7 @@ struct ApplicationListTests {
         #expect(try !has(#"{"applications":{"versions__delta":"1"}}"#))
     }
 
-    @Test("A whole registry is read as this one writes it, and nothing of a mirror's comes back")
+    @Test("The parser reads regdns's own list in JSON and XML")
     func roundTrip() async throws {
         let bench = try EurekaBench()
         try await bench.register("WEB", "i1")

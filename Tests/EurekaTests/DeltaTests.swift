@@ -7,7 +7,7 @@ import Testing
 @testable import HTTPServer
 
 struct DeltaTests {
-    /// What a client does with a list of changes: `application/instance` to the status.
+    /// A client's cache, which maps `application/instance` to its status.
     private struct Client {
         var statuses: [String: String] = [:]
 
@@ -30,7 +30,7 @@ struct DeltaTests {
         }
     }
 
-    @Test("changes lead a client from one list to the next")
+    @Test("Applying a delta brings a client's cache up to date")
     func following() async throws {
         let bench = try EurekaBench()
         try await bench.register("web", "i1")
@@ -52,12 +52,12 @@ struct DeltaTests {
         #expect(client.hash == "DOWN_1_UP_2_")
         let version = changes.at("applications.versions__delta")?.stringValue
         #expect(version != whole.at("applications.versions__delta")?.stringValue)
-        // Nothing has changed, and so has the version.
+        // The version stays the same while nothing changes.
         let again = try await bench.json("/eureka/apps")
         #expect(again.at("applications.versions__delta")?.stringValue == version)
     }
 
-    @Test("changes are told for three minutes at least")
+    @Test("Changes stay in the delta for three minutes")
     func window() async throws {
         let bench = try EurekaBench()
         try await bench.register("web", "i1", #","leaseInfo":{"durationInSecs":600}"#)

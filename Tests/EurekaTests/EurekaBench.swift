@@ -9,13 +9,13 @@ import Testing
 @testable import Eureka
 @testable import HTTPServer
 
-/// A store on a virtual clock with both HTTP dialects before it, called without sockets.
+/// A store on a virtual clock with the Eureka API and the HTTP API, called without sockets.
 struct EurekaBench {
     let clock = VirtualClock()
     let registry: Registry
     let router: Router
 
-    /// - Parameter writer: makes what the door writes through of the registry; nil: the registry itself.
+    /// - Parameter writer: Creates the writer that the Eureka API uses; nil writes to the registry directly.
     init(
         limits: RegistryLimits = RegistryLimits(), authenticator: any Authenticator = OpenAuthenticator(),
         writer: ((Registry) -> any RegistryWriter)? = nil
@@ -49,7 +49,7 @@ struct EurekaBench {
             to: HTTPCall(method: method, target: target, headers: headers, body: Array((body ?? "").utf8)))
     }
 
-    /// Registers by JSON; `more` starts with a comma.
+    /// Registers an instance as JSON. `more` holds extra fields and starts with a comma.
     func register(_ app: String, _ id: String, _ more: String = "", at prefix: String = "/eureka") async throws {
         let answer = await ask(.post, "\(prefix)/apps/\(app)", Self.body(app, id, more))
         try #require(answer.status == .noContent, "\(answer.text)")
@@ -61,14 +61,14 @@ struct EurekaBench {
             + #""dataCenterInfo":{"name":"MyOwn"}\#(more)}}"#
     }
 
-    /// The answer as JSON.
+    /// Sends a GET request and parses the JSON response.
     func json(_ target: String) async throws -> JSONValue {
         let answer = await ask(.get, target, headers: [.accept: "application/json"])
         try #require(answer.status == .ok, "\(answer.text)")
         return try JSONValue.parse(answer.bytes)
     }
 
-    /// One instance as Netflix's clients see it; nil when it is not there.
+    /// Returns an instance as Netflix clients see it; nil if it does not exist.
     func instance(_ app: String, _ id: String) async throws -> JSONValue? {
         let answer = await ask(.get, "/eureka/apps/\(app)/\(id)", headers: [.accept: "application/json"])
         return answer.status == .ok ? try JSONValue.parse(answer.bytes).member("instance") : nil
@@ -84,7 +84,7 @@ extension HTTPAnswer {
 }
 
 extension JSONValue {
-    /// The value at names and numbers parted by dots.
+    /// Returns the value at a dot-separated path of field names and indexes.
     func at(_ path: String) -> JSONValue? {
         path.split(separator: ".").reduce(self as JSONValue?) { value, part in
             guard let index = Int(part) else { return value?.member(String(part)) }

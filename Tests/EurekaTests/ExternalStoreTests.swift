@@ -5,9 +5,9 @@ import Testing
 @testable import Eureka
 @testable import HTTPServer
 
-/// A registry that is the copy of an external store.
+/// The Eureka API on a registry that mirrors an external store.
 struct ExternalStoreTests {
-    /// A store that has an instance which its copy has not heard of.
+    /// Returns a store with an instance that has not reached the mirror yet.
     private static func ahead(_ registry: Registry, instance: String) -> StandInStore {
         StandInStore(registry, refusal: { _ in nil }) { (registry, namespace, id) throws(RegistryError) in
             guard id == instance else { return }
@@ -23,7 +23,7 @@ struct ExternalStoreTests {
         }
     }
 
-    @Test("a store that was not read yet has no lists, not empty ones, and does not say that an instance is gone")
+    @Test("Requests return 503 until the store has been read")
     func unread() async throws {
         let bench = try EurekaBench { StandInStore($0, hasContent: false) }
         for prefix in ["/eureka", "/api/eureka/default/v2"] {
@@ -39,7 +39,7 @@ struct ExternalStoreTests {
         #expect(await bench.ask(.get, "/eureka/apps/delta").status == .serviceUnavailable)
     }
 
-    @Test("what another node has registered a moment ago is there", arguments: ["WEB:i1", "web:i1"])
+    @Test("An instance that another node has just registered is found", arguments: ["WEB:i1", "web:i1"])
     func ahead(id: String) async throws {
         for (method, path) in [
             (RequestMethod.get, "/apps/WEB/i1"), (.put, "/apps/WEB/i1"), (.delete, "/apps/WEB/i1"),

@@ -6,7 +6,7 @@ import XML
 
 struct FriendlyNameTests {
     @Test(
-        "names of members are names of elements as XStream writes them",
+        "Field names are encoded as XStream encodes them",
         arguments: [
             ("zone", "zone"), ("a_b", "a__b"), ("a$b", "a_-b"), ("management.port", "management.port"),
             ("1a", "_.0031a"), ("a b", "a_.0020b"), ("a:b", "a_.003ab"), ("é", "_.00e9"), ("🙂", "_.d83d_.de42"),
@@ -17,12 +17,12 @@ struct FriendlyNameTests {
         #expect(FriendlyName.decode(element) == name)
     }
 
-    @Test("a sign that escapes nothing stands for itself", arguments: ["a_b", "_", "_.", "_.00g0", "a_."])
+    @Test("An underscore that starts no escape is literal", arguments: ["a_b", "_", "_.", "_.00g0", "a_."])
     func plain(name: String) {
         #expect(FriendlyName.decode(name) == name)
     }
 
-    @Test("any name makes a name that XML takes, and comes back")
+    @Test("Any name encodes to a valid XML name and round-trips")
     func anyName() throws {
         var random = SeededRandom(test: "friendly names")
         for _ in 0..<500 * SeededRandom.effort {

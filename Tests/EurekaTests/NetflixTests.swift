@@ -7,9 +7,9 @@ import XML
 @testable import Eureka
 @testable import HTTPServer
 
-/// The routes that take the place of Netflix's server.
+/// The routes that imitate Netflix's server.
 struct NetflixTests {
-    @Test("an instance comes back whole, as XML unless JSON is asked for", arguments: ["/eureka", "/eureka/v2"])
+    @Test("An instance round-trips, as XML unless JSON is requested", arguments: ["/eureka", "/eureka/v2"])
     func forms(prefix: String) async throws {
         let bench = try EurekaBench()
         try await bench.register(
@@ -39,7 +39,7 @@ struct NetflixTests {
     }
 
     @Test(
-        "registrations are read in all forms that clients write",
+        "Registrations are accepted in all forms that clients send",
         arguments: [
             #"{"instance":[{"hostName":"h","ipAddr":"10.0.0.1","port":[{"$":"80","@enabled":true}]}]}"#,
             #"{"instance":{"hostName":["h"],"ipAddr":"10.0.0.1","port":80,"app":"WEB"}}"#,
@@ -62,7 +62,7 @@ struct NetflixTests {
     }
 
     @Test(
-        "what is wrong with a registration is said",
+        "An invalid registration is rejected with a reason",
         arguments: [
             ("{}", "instance: missing or not an object"), (#"{"instance":1}"#, "instance: missing or not an object"),
             ("{", "body at byte 1"),
@@ -90,13 +90,13 @@ struct NetflixTests {
         #expect(type.status == .unsupportedMediaType)
     }
 
-    @Test("a renewal is refused without a body when the client has to register again")
+    @Test("A renewal returns 404 without a body when the client must register again")
     func renewing() async throws {
         let bench = try EurekaBench()
         let target = "/eureka/apps/WEB/i1"
         let unknown = await bench.ask(.put, target)
         #expect(unknown.status == .notFound)
-        // Spring's client would take a body for an instance.
+        // Spring's client would parse a body as an instance.
         #expect(unknown.bytes.isEmpty)
         try await bench.register("WEB", "i1", #","lastDirtyTimestamp":"1000","leaseInfo":{"durationInSecs":20}"#)
         for (query, status) in [
@@ -106,7 +106,7 @@ struct NetflixTests {
             bench.clock.advance(milliseconds: 15_000)
             _ = bench.registry.expireDue()
             #expect(await bench.ask(.put, target + query).status.code == status, "\(query)")
-            // A request that is not understood renews nothing; the others do, as with Netflix.
+            // A 400 renews nothing. The other requests do, as in Netflix's server.
             if status == 400 { _ = await bench.ask(.put, target) }
         }
         #expect(try await bench.status("web", "i1") == "UP")
@@ -116,7 +116,7 @@ struct NetflixTests {
         #expect(await bench.ask(.delete, target).status == .notFound)
     }
 
-    @Test("a status that was set stays over registrations until it is taken away")
+    @Test("A status override survives re-registration until it is removed")
     func override() async throws {
         let bench = try EurekaBench()
         let target = "/eureka/apps/web/i1"
@@ -132,7 +132,7 @@ struct NetflixTests {
         #expect(bench.registry.instances(namespace: .default).map(\.isAnswered) == [false])
         try await bench.register("WEB", "i1")
         #expect(try await bench.status("WEB", "i1") == "OUT_OF_SERVICE")
-        // An instance knows best that it is not up.
+        // The instance's own DOWN status wins over the override.
         try await bench.register("WEB", "i1", #","status":"DOWN""#)
         #expect(try await bench.status("WEB", "i1") == "DOWN")
         try await bench.register("WEB", "i1", #","status":"UP""#)
@@ -140,7 +140,7 @@ struct NetflixTests {
         view = try #require(try await bench.instance("WEB", "i1"))
         #expect(view.at("status")?.stringValue == "UP")
         #expect(view.at("overriddenstatus")?.stringValue == "UNKNOWN")
-        // Without a value the next renewal asks for a registration.
+        // Without a value, the next renewal makes the client register again.
         _ = await bench.ask(.put, "\(target)/status?value=OUT_OF_SERVICE")
         #expect(await bench.ask(.delete, "\(target)/status").status == .ok)
         #expect(try await bench.status("WEB", "i1") == "UNKNOWN")
@@ -150,7 +150,7 @@ struct NetflixTests {
         #expect(bench.registry.instances(namespace: .default).map(\.isAnswered) == [true])
     }
 
-    @Test("what is out of service still has to renew its lease")
+    @Test("An out-of-service instance must still renew its lease")
     func leaseOfOverridden() async throws {
         let bench = try EurekaBench()
         try await bench.register("WEB", "i1")
@@ -160,7 +160,7 @@ struct NetflixTests {
         #expect(try await bench.instance("WEB", "i1") == nil)
     }
 
-    @Test("metadata is added by a query, tags with it")
+    @Test("Query parameters update the metadata and tags")
     func metadata() async throws {
         let bench = try EurekaBench()
         try await bench.register("WEB", "i1", #","metadata":{"a":"1","b":"2"}"#)
@@ -172,7 +172,7 @@ struct NetflixTests {
         #expect(await bench.ask(.put, "/eureka/apps/WEB/i2/metadata?a=1").status == .notFound)
     }
 
-    @Test("a trailing slash is ignored", arguments: ["/eureka", "/eureka/v2"])
+    @Test("A trailing slash is ignored", arguments: ["/eureka", "/eureka/v2"])
     func trailingSlash(prefix: String) async throws {
         let bench = try EurekaBench()
         try await bench.register("WEB", "i1")
@@ -184,7 +184,7 @@ struct NetflixTests {
         #expect(await bench.ask(.get, "\(prefix)/apps/WEB/").status == .notFound)
     }
 
-    @Test("applications are one whatever the letter case, and vips are found")
+    @Test("Application names and VIP addresses are case-insensitive")
     func lists() async throws {
         let bench = try EurekaBench()
         var all = try await bench.json("/eureka/apps?regions=eu,us")
@@ -192,7 +192,7 @@ struct NetflixTests {
         try await bench.register("web", "i1")
         try await bench.register("WEB", "i2", #","status":"DOWN","secureVipAddress":"s""#)
         try await bench.register("db", "i1", #","status":"DOWN""#)
-        // The same instance, written otherwise, is still one.
+        // The same instance with the application in another case is not duplicated.
         try await bench.register("Web", "i1")
         all = try await bench.json("/eureka/apps/")
         let names = all.at("applications.application")?.arrayValue?.compactMap { $0.member("name")?.stringValue }
@@ -212,7 +212,7 @@ struct NetflixTests {
         #expect(try await bench.instance("web", "i1") == nil)
     }
 
-    @Test("whatever names a client chose, the list stays XML")
+    @Test("The list is valid XML whatever metadata keys clients use")
     func foreignNames() async throws {
         let bench = try EurekaBench()
         let odd = #"{"a":{"@x y<":"1","@k":"2","@k":"3","@":"4","@b:c":"5"},"@class":"d","@class":"e","leaseInfo":"6"}"#
@@ -228,13 +228,13 @@ struct NetflixTests {
             let instances = list.children.flatMap(\.children).filter { $0.name == "instance" }
             #expect(instances.count == 3, "\(path)")
             guard path.hasPrefix("/eureka") else { continue }
-            // Clients in Java look for the class, and fail without it.
+            // Java clients load the named class and fail if it does not exist.
             let metadata = instances.flatMap(\.children).filter { $0.name == "metadata" }
             #expect(metadata.flatMap(\.attributes).map(\.value) == ["java.util.Collections$EmptyMap"], "\(path)")
         }
     }
 
-    @Test("blanks in an object of XML are no member, and names in metadata say nothing of its form")
+    @Test("XML indentation is ignored, and metadata keys do not imply a type")
     func indented() async throws {
         let bench = try EurekaBench()
         for (metadata, expected) in [
@@ -254,7 +254,7 @@ struct NetflixTests {
     }
 
     @Test(
-        "a status over the instance's own is one of Netflix's, or none",
+        "A status override in a registration applies only if it is a known status",
         arguments: [
             ("out_of_service", "OUT_OF_SERVICE"), ("odd", "UP"), ("UNKNOWN", "UP"),
         ])
@@ -266,7 +266,7 @@ struct NetflixTests {
         #expect(entry.isAnswered == (status == "UP"))
     }
 
-    @Test("a user and a password in the server's URL are no foreign token")
+    @Test("Basic credentials are accepted when authentication is off")
     func credentials() async throws {
         let bench = try EurekaBench()
         for (field, status) in [("Basic dTpw", 200), ("Bearer default", 200), ("Bearer x", 401), ("Digest x", 401)] {

@@ -9,7 +9,7 @@ import Testing
 
 @testable import GRPC
 
-/// What is answered to whom, compared with etcd 3.4.23, whose answers are recorded here.
+/// Compares the server's responses with those recorded from etcd 3.4.23.
 struct AnswerTests {
     private static let ok = Wire.message([10, 1, 97])
     private static let type = "content-type: application/grpc"
@@ -23,7 +23,7 @@ struct AnswerTests {
         let message: String
     }
 
-    /// Answered with trailers only, under HTTP status 200.
+    /// Calls that get a Trailers-Only response with HTTP status 200.
     static let refusals: [Case] = [
         Case(
             testDescription: "method", path: "/test.Echo/Nope", status: 12,
@@ -61,7 +61,7 @@ struct AnswerTests {
         Case(
             testDescription: "no time", changes: [("grpc-timeout", "0n")], status: 4,
             message: "context deadline exceeded"),
-        // Real etcd leaves this call without an answer.
+        // Real etcd never responds to this call.
         Case(testDescription: "no body", body: [], status: 2, message: "unexpected EOF"),
     ]
 
@@ -125,7 +125,7 @@ struct AnswerTests {
         #expect(answer.trailers == ["grpc-status: 0", "grpc-message: "])
     }
 
-    /// grpc-go takes the first message for the request, and does not wait for the end of the stream.
+    /// As in grpc-go, the first message is the request, and the server does not wait for the end of the stream.
     @Test func furtherBytesOfARequestAreNotRead() throws {
         let wire = try Wire()
         #expect(try wire.call(Wire.fields(), Self.ok + Self.ok + [0, 0]).data == Self.ok)
@@ -158,8 +158,7 @@ struct AnswerTests {
         #expect(String(decoding: answer.data.dropFirst(5), as: UTF8.self) == "/test.Echo/Who token=a,hasleader=true -")
     }
 
-    /// Clients name fields by their places in a table, which move with each new one: then the same octets say
-    /// something else.
+    /// HPACK indices shift with each new dynamic table entry, so identical bytes can decode to different headers.
     @Test func fieldsOfCallsThatRepeatThemselves() throws {
         var random = SeededRandom(test: "repeated")
         let wire = try Wire()
@@ -201,7 +200,7 @@ struct AnswerTests {
         #expect(handlers.all == [["closed"]])
     }
 
-    @Test("An answer that waits is given when it may be, unless the call has ended by then")
+    @Test("A deferred response is sent when its callback fires, unless the call has already ended")
     func waiting() throws {
         let waiting = Mutex<[@Sendable (GRPCStatus?) -> Void]>([])
         var routes = GRPCRoutes()
@@ -230,7 +229,7 @@ struct AnswerTests {
         #expect(wire.held.count == 0 && !wire.isOpen, "it closes when the last call has its answer")
     }
 
-    /// Going down: no new call, those with an answer under way end well, streams are told, then the connection closes.
+    /// Draining refuses new calls, lets unary calls finish, ends streaming calls and then closes the connection.
     @Test func drain() throws {
         let handlers = HandlerList()
         let wire = try Wire(.forTests(handlers))

@@ -7,7 +7,7 @@ import Testing
 
 @testable import GRPC
 
-/// Client and server over sockets.
+/// Tests the client against the server over real sockets.
 @Suite(.timeLimit(.minutes(1)))
 struct ClientTests {
     /// Serves the test routes while `body` runs.
@@ -43,7 +43,7 @@ struct ClientTests {
 
         func connect(_ change: (inout GRPCClientConfiguration) -> Void = { _ in }) async throws -> GRPCClient {
             var configuration = GRPCClientConfiguration()
-            // A loaded machine is no error here.
+            // Tolerate a heavily loaded machine.
             configuration.connectTimeout = .seconds(20)
             change(&configuration)
             return try await GRPCClient.connect(host: "127.0.0.1", port: port, configuration: configuration)
@@ -130,14 +130,14 @@ struct ClientTests {
         }
     }
 
-    /// A reader that does not read has the server wait, and loses nothing.
+    /// A slow reader applies backpressure to the server and loses no messages.
     @Test func slowReadersHoldTheServerBack() async throws {
         try await serving { listener in
             let client = try await listener.connect { $0.streamWindow = 100_000 }
             let stream = client.stream("/test.Echo/Pour")
             try await stream.send(ByteBuffer())
             #expect(try await stream.next()?.readableBytes == 4096)
-            // Quiet when window and the server's bound are full.
+            // Wait until the window and the server's send buffer are full.
             var last = -1
             while last != listener.server.metrics.snapshot.messagesSent {
                 last = listener.server.metrics.snapshot.messagesSent
@@ -195,7 +195,7 @@ struct ClientTests {
         #expect(reasons.withLock { $0 } == [GRPCStatus(.unavailable, "connection closed")])
     }
 
-    /// A server that takes connections and says this to them, and nothing else.
+    /// Starts a server that sends only these bytes to each connection.
     private func speaker(
         _ words: [UInt8], thenCloses: Bool = false
     ) async throws -> (channel: any Channel, port: Int) {
@@ -256,7 +256,7 @@ struct ClientTests {
         try await listener.close()
     }
 
-    /// etcd closes connections that ping while nothing is called.
+    /// etcd closes connections that ping with no call in flight.
     @Test(arguments: [(false, false, 0), (false, true, 1), (true, false, 1)])
     func pingsOnlyForCalls(always: Bool, hasCall: Bool, pings: Int) throws {
         let channel = EmbeddedChannel()
@@ -286,7 +286,7 @@ struct ClientTests {
         }
     }
 
-    /// Other clients notice nothing of one that floods.
+    /// A flooding client does not affect other clients.
     @Test func oneFloodsAndOthersAreServed() async throws {
         try await serving { listener in
             let client = try await listener.connect()
@@ -308,7 +308,7 @@ struct ClientTests {
     }
 
     @Test func aPortWhereNobodyListensIsSaidSo() async throws {
-        // Bound and closed again: the port is free.
+        // Bind and close to get an unused port.
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .bind(host: "127.0.0.1", port: 0).get()
         let port = try #require(channel.localAddress?.port)

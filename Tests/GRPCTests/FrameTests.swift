@@ -7,9 +7,9 @@ import Testing
 
 @testable import GRPC
 
-/// HTTP/2 by its rules: what is broken off, and with which code; windows; fields.
+/// HTTP/2 conformance: error codes, flow control and headers.
 struct FrameTests {
-    /// A server that is told bytes, and the frames that it says.
+    /// Feeds raw bytes to a server and parses the frames that it sends.
     private final class Raw {
         struct Frame: Equatable {
             let kind: UInt8
@@ -17,13 +17,13 @@ struct FrameTests {
             let stream: UInt32
             let payload: [UInt8]
 
-            /// The code of RST_STREAM or GOAWAY.
+            /// The error code of an RST_STREAM or GOAWAY frame.
             var code: Int? { kind == 3 ? Int(payload[3]) : kind == 7 ? Int(payload[7]) : nil }
         }
 
         let wire: Wire
 
-        /// - Parameter settings: the payload of the client's first frame.
+        /// - Parameter settings: The payload of the client's initial SETTINGS frame.
         init(
             settings: [UInt8] = [], heldBytes: Int = 268_435_456,
             _ change: (inout GRPCServerConfiguration) -> Void = { _ in }
@@ -34,7 +34,7 @@ struct FrameTests {
 
         func say(_ bytes: [UInt8]) throws { try wire.server.writeInbound(ByteBuffer(bytes: bytes)) }
 
-        /// All frames since the last look.
+        /// Returns the frames sent since the last call.
         func heard() throws -> [Frame] {
             wire.loop.run()
             var bytes = ByteBuffer(bytes: try wire.server.readAllOutbound())
@@ -57,9 +57,9 @@ struct FrameTests {
 
     private static let message = Wire.message([10, 1, 97])
 
-    // MARK: Broken rules
+    // MARK: Protocol errors
 
-    /// What ends the connection, and the code of RFC 9113 §7 that says why.
+    /// Connection errors, each with its error code (RFC 9113 §7).
     static let fatal: [(String, [UInt8], Int)] = [
         ("frame too long", [0, 0x40, 1, 0, 0, 0, 0, 0, 1], 6),
         ("data of no stream", Wire.frame(0), 1),
@@ -117,7 +117,7 @@ struct FrameTests {
         #expect(wire.counters.connectionsMalformed == 1)
     }
 
-    /// Requests that HTTP/1.1 would read otherwise, or not at all.
+    /// Malformed requests, which HTTP/1.1 would interpret differently or reject.
     static let malformed: [(String, [UInt8])] = [
         ("capitals", request([("X-A", "b")])),
         ("a blank in a name", request([("x a", "b")])),
@@ -147,14 +147,14 @@ struct FrameTests {
         try raw.say(Wire.frame(1, flags: 4, on: 1, fields) + Wire.frame(0, flags: 1, on: 1, Self.message))
         let said1 = try raw.heard()
         #expect(said1 == [.init(kind: 3, flags: 0, stream: 1, payload: [0, 0, 0, 1])])
-        // The connection goes on.
+        // The connection stays usable.
         try raw.say(Wire.frame(1, flags: 4, on: 3, Self.request()) + Wire.frame(0, flags: 1, on: 3, Self.message))
         let said2 = try raw.heard().map(\.kind)
         #expect(said2 == [1, 0, 1])
         #expect(raw.wire.counters.streamsReset == 1)
     }
 
-    /// Fields, then what is wrong with the rest of the stream.
+    /// Stream errors after valid headers: the name, the `content-length`, the following frames and the error code.
     static let cut: [(String, String?, [UInt8], Int)] = [
         ("longer than it said", "7", Wire.frame(0, flags: 1, on: 1, message), 1),
         ("shorter than it said", "9", Wire.frame(0, flags: 1, on: 1, message), 1),
@@ -176,9 +176,9 @@ struct FrameTests {
         #expect(raw.wire.counters.callsOpen == 0)
     }
 
-    // MARK: What is allowed
+    // MARK: Valid frames
 
-    /// Padding, priorities, fields in pieces and frames of kinds to come change nothing.
+    /// Padding, priorities, CONTINUATION frames and unknown frame types do not affect a call.
     @Test func framesWithMoreThanIsNeeded() throws {
         let raw = try Raw()
         _ = try raw.heard()
@@ -191,7 +191,7 @@ struct FrameTests {
         let frames = try raw.heard()
         #expect(frames.map(\.kind) == [1, 0, 1])
         #expect(frames[1].payload == Self.message)
-        // What comes for a stream that is over is passed over.
+        // Frames for a closed stream are ignored.
         try raw.say(
             Wire.frame(0, flags: 1, on: 1, [1]) + Wire.frame(8, on: 1, [0, 0, 0, 1])
                 + Wire.frame(3, on: 1, [0, 0, 0, 8]))
@@ -200,7 +200,7 @@ struct FrameTests {
         #expect(raw.wire.isOpen)
     }
 
-    /// A client that remembers fewer fields is told that it need remember none (RFC 7541 §4.2), once.
+    /// A client that shrinks its HPACK table gets one table size update to 0 (RFC 7541 §4.2).
     @Test func tablesOfFieldsShrink() throws {
         let raw = try Raw(settings: [0, 1, 0, 0, 0, 0])
         _ = try raw.heard()
@@ -213,7 +213,7 @@ struct FrameTests {
         }
     }
 
-    /// Streams whose window is shut wait, each for its own; an answer in pieces is whole.
+    /// Each stream waits for its own window, and a response split across frames arrives complete.
     @Test func windowsOpenOneByOne() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         _ = try raw.heard()
@@ -227,7 +227,7 @@ struct FrameTests {
         try raw.say(Wire.frame(8, on: 3, [0, 0, 0, 3]))
         var frames = try raw.heard()
         #expect(frames == [.init(kind: 0, flags: 0, stream: 3, payload: Array(Self.message.prefix(3)))])
-        // A larger first window is for streams that are open as well.
+        // A larger initial window also applies to open streams.
         try raw.say(Wire.frame(4, [0, 4, 0, 0, 0, 5]))
         frames = try raw.heard().filter { $0.kind < 2 }
         #expect(frames.filter { $0.stream == 3 }.map(\.payload).first == Array(Self.message.dropFirst(3)))
@@ -240,7 +240,7 @@ struct FrameTests {
         #expect(raw.wire.held.count == 0)
     }
 
-    /// The last of many first windows counts, once: with many streams each would cost as much as a flood.
+    /// Only the last initial window size in a SETTINGS frame is applied, because each one would visit every stream.
     @Test func windowsOfOneFrameAreOne() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, flags: 1, on: 1, Self.message))
@@ -250,14 +250,14 @@ struct FrameTests {
         #expect(data == [Array(Self.message.prefix(3))])
     }
 
-    // MARK: What costs more than it looks
+    // MARK: Resource exhaustion
 
     private static func call(_ stream: UInt32, _ message: [UInt8], to path: String = "/test.Echo/Now") -> [UInt8] {
         Wire.frame(1, flags: 4, on: stream, request([(":path", path)]))
             + Wire.frame(0, flags: 1, on: stream, Wire.message(message))
     }
 
-    /// CVE-2025-8671: resets that the client has the server make.
+    /// CVE-2025-8671: resets that the client provokes from the server count against the limit.
     @Test func provokedResetsAreCut() throws {
         let raw = try Raw { $0.resetsMax = 100 }
         var stream: UInt32 = 1
@@ -269,7 +269,7 @@ struct FrameTests {
         #expect(raw.wire.counters.connectionsFlooding == 1)
     }
 
-    /// Neither a window nor an answer bounds frames that bring nothing to a call that is over.
+    /// Empty DATA frames on a finished call count as a flood, because flow control does not limit them.
     @Test func emptyFramesAreCut() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         try raw.say(Wire.frame(1, flags: 4, on: 1, Self.request()) + Wire.frame(0, on: 1, Self.message))
@@ -281,7 +281,7 @@ struct FrameTests {
         #expect(count < 1100)
     }
 
-    /// An answer that is taken an octet at a time.
+    /// Reading a response one byte at a time counts as a flood.
     @Test func crumbsAreCut() throws {
         let raw = try Raw(settings: [0, 4, 0, 0, 0, 0])
         try raw.say(Self.call(1, Array("10000".utf8), to: "/test.Echo/Big"))
@@ -293,7 +293,7 @@ struct FrameTests {
         #expect(count < 1100)
     }
 
-    /// Calls that end while they wait for the window of the connection leave nothing behind.
+    /// Calls that are reset while waiting for the connection window do not accumulate in the send queue.
     @Test func shutWindowsGatherNothing() throws {
         let raw = try Raw()
         for stream in stride(from: UInt32(1), to: 1001, by: 2) {
@@ -306,7 +306,7 @@ struct FrameTests {
         #expect(raw.wire.counters.callsOpen == 0)
     }
 
-    /// What waits in a read while the socket takes no answers is taken when it does.
+    /// Frames that arrive while the channel is unwritable are processed once it is writable again.
     @Test func framesWaitForTheSocket() throws {
         let raw = try Raw()
         _ = try raw.heard()
@@ -321,7 +321,7 @@ struct FrameTests {
         #expect(after == [1, 0, 1, 1, 0, 1, 7])
     }
 
-    /// Long fields of calls that wait for their message are memory like any other.
+    /// The headers of pending calls are charged to the memory budget.
     @Test func longFieldsAreHeld() throws {
         let raw = try Raw(heldBytes: 20_000)
         _ = try raw.heard()
@@ -332,7 +332,7 @@ struct FrameTests {
         #expect(raw.wire.counters.memoryOverLimit == 2)
     }
 
-    /// Fields of any length come out as they went in.
+    /// Headers of any length survive an HPACK round trip.
     @Test func fieldsThereAndBack() throws {
         var random = SeededRandom(test: "fields")
         for length in [0, 1, 126, 127, 128, 254, 255, 256, 5000] {
@@ -344,9 +344,9 @@ struct FrameTests {
         }
     }
 
-    // MARK: The client
+    // MARK: Client
 
-    /// Answers that are none end their call, and the connection goes on.
+    /// An invalid response ends its call but not the connection.
     @Test(arguments: [
         ("an interim answer as the end", Wire.frame(1, flags: 5, on: 1, block([(":status", "100")]))),
         ("data at first", Wire.frame(0, on: 1, message)),
@@ -369,7 +369,7 @@ struct FrameTests {
         try channel.close().wait()
     }
 
-    /// A client whose server takes few streams has the others wait.
+    /// The client queues streams beyond the server's concurrency limit.
     @Test func clientsWaitForTheirTurn() throws {
         let channel = EmbeddedChannel()
         let client = try GRPCClient(channel, GRPCClientConfiguration())

@@ -8,13 +8,13 @@ import Testing
 
 @testable import GRPC
 
-/// Clients that mean no good, or do not know better: bounded, counted, cut.
+/// Abusive and broken clients are limited, counted and disconnected.
 struct HostileTests {
     private static let ok = Wire.message([10, 1, 97])
 
     // MARK: Floods
 
-    /// Frames that ask for work and move no call, many in one read.
+    /// Control frames that cause work without advancing a call.
     static let floods: [(String, [UInt8])] = [
         ("pings", Wire.frame(6, [1, 2, 3, 4, 5, 6, 7, 8])),
         ("settings", Wire.frame(4)),
@@ -40,7 +40,7 @@ struct HostileTests {
         #expect(code == 0xB, "ENHANCE_YOUR_CALM")
     }
 
-    /// CoreDNS pings every five seconds, whether it asks or not.
+    /// CoreDNS pings every five seconds, even when idle.
     @Test func pingsFiveSecondsApartAreAnsweredForever() throws {
         let wire = try Wire()
         _ = try wire.open(Wire.fields("/test.Echo/Stream"))
@@ -53,7 +53,7 @@ struct HostileTests {
         #expect(wire.log.goAway == nil)
     }
 
-    /// Clients measure bandwidth by a ping for each answer.
+    /// Clients send a bandwidth-estimation ping for each response.
     @Test func aPingForEachAnswerIsNoFlood() throws {
         let wire = try Wire { $0.controlFramesMax = 300 }
         for _ in 0..<1500 {
@@ -116,7 +116,7 @@ struct HostileTests {
         #expect(wire.log.goAway?.0 == .enhanceYourCalm)
     }
 
-    // MARK: Many and slow
+    // MARK: Concurrency limits and slow clients
 
     @Test func callsAtOnceAreBounded() throws {
         let wire = try Wire { $0.streamsMax = 20 }
@@ -132,7 +132,7 @@ struct HostileTests {
         let wire = try Wire(heldBytes: 20_000)
         let refused = try (0..<100).map { _ in try wire.open(Wire.fields("/test.Echo/Stream")) }
             .filter { wire.log.streams[$0]?.reset == .refusedStream }
-        // 32 KiB of the connection's own and one chunk of 16 KiB, each call counted as 512 bytes.
+        // The connection's own 32 KiB plus one 16 KiB chunk, at 512 bytes per call.
         #expect(refused.count == 100 - 96)
         #expect(wire.counters.memoryOverLimit == 4)
         #expect(wire.isOpen)
@@ -191,15 +191,15 @@ struct HostileTests {
         #expect(wire.counters.deadlinesIdle == 1)
     }
 
-    // MARK: Answers that nobody reads
+    // MARK: Unread responses
 
-    /// A window that is never opened again.
+    /// A handler is paused while the client's window is exhausted, and its call is reset if the window stays closed.
     @Test func handlersWaitForTheWindow() throws {
         let handlers = HandlerList()
         let wire = try Wire(.forTests(handlers))
         let id = try wire.open(Wire.fields("/test.Echo/Pour"))
         try wire.send(Self.ok, on: id)
-        // The client's window, and what waits behind it.
+        // One window of data arrives, and the rest is buffered.
         #expect(wire.log.streams[id]?.data.count == 65_535)
         #expect(wire.held.count < 65_536 + 4 * 16_384)
         let before = handlers.all
@@ -218,7 +218,7 @@ struct HostileTests {
         #expect(wire.isOpen)
     }
 
-    /// Handlers that wait for what other calls have not sent go on when those are gone.
+    /// Handlers blocked by the connection-wide limit resume when other calls end.
     @Test func handlersWaitForOtherCalls() throws {
         let handlers = HandlerList()
         let wire = try Wire(.forTests(handlers))
@@ -250,7 +250,7 @@ struct HostileTests {
         #expect(wire.held.count == 0)
     }
 
-    /// A socket that takes nothing: nothing is read from it either.
+    /// The server stops reading while the channel is unwritable.
     @Test func clientsThatDoNotReadAreNotRead() throws {
         let wire = try Wire()
         let reads = ReadCounter()
@@ -271,7 +271,7 @@ struct HostileTests {
         #expect(wire.counters.deadlinesUnread == 1)
     }
 
-    /// A server that asks and asks, whether it takes the answers or not.
+    /// The client disconnects from a server that floods it with pings, whether or not it reads the acknowledgements.
     @Test(arguments: [true, false]) func serversThatFloodAreLeft(takesAnswers: Bool) throws {
         let channel = EmbeddedChannel()
         let client = try GRPCClient(channel, GRPCClientConfiguration())
@@ -299,9 +299,9 @@ struct HostileTests {
         }
     }
 
-    // MARK: No HTTP/2 at all
+    // MARK: Fuzzing
 
-    /// Frames of any kind with any content, and frames cut from a good conversation and changed: no trap, no growth.
+    /// Random and mutated frames cause no crash and leak no memory.
     @Test func randomFrames() throws {
         var random = SeededRandom(test: "frames")
         var encoder = HPACKEncoder(allocator: ByteBufferAllocator())
@@ -339,7 +339,7 @@ struct HostileTests {
         }
     }
 
-    /// The client's parser too.
+    /// Random frames do not crash the client.
     @Test func randomFramesForTheClient() throws {
         var random = SeededRandom(test: "answers")
         for _ in 0..<(200 * SeededRandom.effort) {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import GRPC
 
-/// Timeouts, texts, framing and budgets by themselves.
+/// Unit tests for timeouts, status text, message framing and budgets.
 struct PartsTests {
     @Test(
         arguments: [
@@ -38,7 +38,7 @@ struct PartsTests {
         #expect(StatusText.decode("100% %4") == "100% %4")
     }
 
-    /// Messages cut into pieces anywhere come out whole, copied or not.
+    /// Messages split at arbitrary points are reassembled, whether they were framed in one buffer or two.
     @Test func messagesInPieces() throws {
         var random = SeededRandom(test: "pieces")
         for _ in 0..<50 {
@@ -62,7 +62,7 @@ struct PartsTests {
         }
     }
 
-    /// Three bytes of a large read are three bytes.
+    /// A few buffered bytes do not retain a large read buffer.
     @Test(arguments: [3, 5, 20]) func waitingBytesKeepNoLargeBufferAlive(_ count: Int) throws {
         let read = ByteBuffer(bytes: [0, 0, 0, 0, 99] + [UInt8](repeating: 1, count: 60_000))
         var reader = MessageReader(bytesMax: 100, encoding: nil)

@@ -7,9 +7,9 @@ import Testing
 
 @testable import GRPC
 
-/// Requests that are no gRPC calls, on the same connections.
+/// Plain HTTP requests on a gRPC connection.
 struct PlainRequestTests {
-    /// Answers as the path says, and writes down what it hears.
+    /// A handler that responds according to the path and records its events.
     final class Answers: HTTP2Requests {
         final class Request: HTTP2Request {
             let stream: any HTTP2Stream
@@ -90,13 +90,13 @@ struct PlainRequestTests {
         #expect(wire.held.count == 0)
     }
 
-    @Test("An answer before the end of its request: the rest is not wanted, and the connection goes on")
+    @Test("An early response resets the rest of the request and keeps the connection open")
     func early() throws {
         let answers = Answers()
         let wire = try Wire(requests: answers)
         let id = try wire.open(Self.fields("/early"))
         #expect(wire.log.streams[id]?.head == [":status: 413"])
-        // Not in one read with the answer.
+        // The reset must not arrive together with the response.
         #expect(wire.log.streams[id]?.reset == nil)
         try wire.send([1], on: id)
         try wire.pass(1)
@@ -115,7 +115,7 @@ struct PlainRequestTests {
         #expect(answers.heard == [["PUT http://h/broken", "closed"]])
     }
 
-    @Test("A client that takes nothing of its answer is cut, and the answer goes no further than its window")
+    @Test("A response stops at the client's window, and is reset if the client never reads it")
     func unread() throws {
         let answers = Answers()
         let wire = try Wire(requests: answers)
@@ -138,7 +138,7 @@ struct PlainRequestTests {
         #expect(wire.log.streams[id]?.isEnded == true)
     }
 
-    @Test("A request of any length is let in as it is read")
+    @Test("The window is replenished as a long request is read")
     func longRequests() throws {
         let answers = Answers()
         let wire = try Wire(requests: answers)
@@ -164,7 +164,7 @@ struct PlainRequestTests {
         #expect(cut.held.count == 0)
     }
 
-    @Test("Their heads are paid for from the memory that all share")
+    @Test("Request heads are charged to the shared memory budget")
     func memory() throws {
         let answers = Answers()
         let wire = try Wire(heldBytes: 200_000, requests: answers)

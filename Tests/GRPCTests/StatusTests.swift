@@ -3,7 +3,7 @@ import Testing
 @testable import GRPC
 
 struct StatusTests {
-    /// The numbers are on the wire: statuscodes.md of the gRPC project.
+    /// The raw values are sent on the wire (statuscodes.md of the gRPC project).
     @Test(
         arguments: [
             (.ok, 0), (.cancelled, 1), (.unknown, 2), (.invalidArgument, 3), (.deadlineExceeded, 4), (.notFound, 5),

@@ -8,7 +8,7 @@ import Testing
 
 @testable import GRPC
 
-/// A server and an HTTP/2 client on one virtual event loop.
+/// A server and an HTTP/2 client connected on one embedded event loop.
 final class Wire {
     let loop = EmbeddedEventLoop()
     let server: EmbeddedChannel
@@ -19,9 +19,9 @@ final class Wire {
     private var nextID = 1
 
     /// - Parameters:
-    ///   - heldBytes: what all requests and answers may hold.
-    ///   - requests: answers what is no gRPC call.
-    ///   - speaksHTTP2: false for a client whose bytes the test writes itself, the preface included.
+    ///   - heldBytes: The shared memory budget.
+    ///   - requests: Handles requests that are not gRPC calls.
+    ///   - speaksHTTP2: False if the test writes the client's raw bytes, including the preface.
     init(
         _ routes: GRPCRoutes = .forTests(), heldBytes: Int = 268_435_456, requests: (any HTTP2Requests)? = nil,
         speaksHTTP2: Bool = true, _ change: (inout GRPCServerConfiguration) -> Void = { _ in }
@@ -35,7 +35,7 @@ final class Wire {
         try server.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
         try grpc.configure(server, requests: requests) { $0.close(promise: nil) }
         if speaksHTTP2 {
-            // Its limits go by the real clock, and the test's does not.
+            // NIO's rate limit uses the real clock, while the test uses virtual time.
             var limits = NIOHTTP2Handler.ConnectionConfiguration()
             limits.controlFrameRateLimit.maximumCount = 1_000_000
             try client.pipeline.syncOperations.addHandlers(
@@ -45,7 +45,7 @@ final class Wire {
         }
     }
 
-    /// Carries bytes both ways until there are none; drops what the server says when `toClient` is false.
+    /// Moves bytes both ways until none are left. Discards the server's output if `toClient` is false.
     func pump(toClient: Bool = true) throws {
         var moved = true
         while moved {
@@ -62,7 +62,7 @@ final class Wire {
         }
     }
 
-    /// Lets time pass, a second at a time.
+    /// Advances virtual time, one second at a time.
     func pass(_ seconds: Int64) throws {
         for _ in 0..<seconds {
             loop.advanceTime(by: .seconds(1))
@@ -88,7 +88,7 @@ final class Wire {
         try pump()
     }
 
-    /// A whole call: fields, body, end.
+    /// Sends a complete request and returns what the client received.
     func call(_ fields: HPACKHeaders, _ body: [UInt8]) throws -> FrameLog.Stream {
         let id = try open(fields, isEnd: body.isEmpty)
         if !body.isEmpty { try send(body, isEnd: true, on: id) }
@@ -98,7 +98,7 @@ final class Wire {
     var counters: GRPCCounters { grpc.metrics.snapshot }
     var isOpen: Bool { server.isActive }
 
-    /// The fields of a request, some of them changed or, with nil, left out.
+    /// Returns default request headers with `changes` applied. A nil value removes a header.
     static func fields(_ path: String = "/test.Echo/Now", _ changes: [(String, String?)] = []) -> HPACKHeaders {
         var fields: [(String, String)] = [
             (":method", "POST"), (":scheme", "http"), (":path", path), (":authority", "localhost"),
@@ -123,7 +123,7 @@ final class Wire {
         return Array(framed.readableBytesView)
     }
 
-    /// A frame as bytes.
+    /// Encodes a frame.
     static func frame(_ type: UInt8, flags: UInt8 = 0, on stream: UInt32 = 0, _ payload: [UInt8] = []) -> [UInt8] {
         let count = payload.count
         return [UInt8(truncatingIfNeeded: count >> 16), UInt8(truncatingIfNeeded: count >> 8)]
@@ -134,7 +134,7 @@ final class Wire {
     static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + frame(4)
 }
 
-/// What an HTTP/2 client has been told.
+/// Records the frames that the HTTP/2 client receives.
 final class FrameLog: ChannelInboundHandler {
     typealias InboundIn = HTTP2Frame
 
@@ -182,7 +182,7 @@ final class FrameLog: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) {}
 }
 
-/// A handler that does what the test says, and writes down what it hears.
+/// A stream handler that runs the test's closures and records its events.
 final class ScriptedHandler: GRPCStreamHandler, Sendable {
     let heard = Mutex<[String]>([])
     private let stream: NIOLoopBound<any GRPCServerStream>
@@ -216,7 +216,7 @@ final class ScriptedHandler: GRPCStreamHandler, Sendable {
     func closed() { heard.withLock { $0.append("closed") } }
 }
 
-/// The handlers that were made, for tests to look into.
+/// Collects the handlers that were created, for inspection.
 final class HandlerList: Sendable {
     private let handlers = Mutex<[ScriptedHandler]>([])
 
@@ -229,9 +229,9 @@ final class HandlerList: Sendable {
 }
 
 extension GRPCRoutes {
-    /// `/test.Echo/`: Now and Later give the request back, Fail a status, Stream each message, Pour fills the stream
-    /// as long as it takes more, Big gives as many bytes as the request says in text, Never does not answer, Who names
-    /// metadata.
+    /// The `test.Echo` service. `Now` and `Later` echo the request, `Fail` throws a status, `Stream` echoes each
+    /// message, `Pour` sends while the stream is writable, `Big` returns the requested number of bytes, `Never` does
+    /// not respond, and `Who` returns the metadata.
     static func forTests(_ handlers: HandlerList = HandlerList()) -> GRPCRoutes {
         var routes = GRPCRoutes()
         let service = "test.Echo"

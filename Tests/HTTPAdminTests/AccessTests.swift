@@ -5,9 +5,9 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// Who a request acts for, what operators alone may ask, and how requests have to come.
+/// Authentication, operator access, the HTTPS requirement and rate limits.
 struct AccessTests {
-    /// Knows tokens that begin with `k-`, and asks somebody else for them.
+    /// Asynchronously recognizes tokens that start with `k-`.
     private struct SlowAuthenticator: Authenticator {
         func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict> {
             .later {
@@ -35,9 +35,9 @@ struct AccessTests {
     private static let refused = "Authorization failure, invalid token"
     private static let malformed = "Malformed request Authorization header, expecting Bearer Token"
 
-    /// The namespace that a request sees, or the refusal in Amalgam8's words.
+    /// `expected` is the request's namespace, or Amalgam8's error message.
     @Test(
-        "Credentials lead to a namespace, or are refused",
+        "Credentials select a namespace or are rejected",
         arguments: [
             (Chain.none, nil, "default"), (.none, "Bearer default", "default"), (.none, "Bearer x", refused),
             (.none, "Basic eDp5", malformed), (.trusted, nil, missing), (.trusted, "Bearer team", "team"),
@@ -70,7 +70,7 @@ struct AccessTests {
         (.post, "/api/v1/cluster/keys/rotate"),
     ]
 
-    @Test("What concerns all tenants is for operators: by their token, or from this machine when there is none")
+    @Test("Server-wide routes require the operator token, or a local client if there is no token")
     func operators() async throws {
         let withToken = try Bench(
             authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators { $0 == "secret" }))
@@ -78,7 +78,7 @@ struct AccessTests {
             authenticator: TrustingAuthenticator(), rules: RequestRules(operators: Operators(owns: nil)))
         let here = HTTPCall.Origin(peer: "::ffff:127.0.0.1")
         for (method, path) in Self.operatorPaths {
-            // Without gossip the cluster's pages say so.
+            // Without gossip, the cluster routes return 409.
             func isAnswered(_ answer: HTTPAnswer) -> Bool { answer.status == .ok || answer.status == .conflict }
             #expect(
                 isAnswered(await withToken.ask(method, path, headers: [.authorization: "Bearer secret"])), "\(path)")
@@ -95,7 +95,7 @@ struct AccessTests {
             }
         }
         for path in ["/", "/uptime", "/healthz", "/readyz"] { #expect(await withToken.ask(.get, path).status == .ok) }
-        // With one tenant everybody is an operator, whatever token a scraper sends.
+        // On a single-tenant server everyone is an operator, whatever token a scraper sends.
         let alone = try Bench()
         #expect(await alone.ask(.get, "/metrics", headers: [.authorization: "Bearer x"]).status == .ok)
         #expect(await alone.ask(.get, "/api/v1/status").status == .ok)
@@ -104,7 +104,7 @@ struct AccessTests {
     // MARK: HTTPS
 
     @Test(
-        "Requests that say who they are from have to come by HTTPS",
+        "Authenticated routes redirect to HTTPS when it is required",
         arguments: [
             ("/api/v1/services?a=%20b", [:], "10.0.0.1", 301), ("/api/v1/instances", [:], nil, 301),
             ("/", [:], nil, 200),
@@ -133,7 +133,7 @@ struct AccessTests {
 
     // MARK: Quotas
 
-    @Test("A namespace that asks too often is told when to come again, and others are not")
+    @Test("A namespace over its rate limit gets 429 with Retry-After, and others are unaffected")
     func quota() async throws {
         let clock = VirtualClock()
         var rules = RequestRules()
@@ -158,7 +158,7 @@ struct AccessTests {
         #expect(await bench.ask(.get, "/healthz").status == .ok)
     }
 
-    @Test("A full table forgets who has not asked for a second; where that gives no room, the rest shares")
+    @Test("A full quota table evicts idle tenants, and otherwise uses a shared overflow bucket")
     func quotaTable() {
         let clock = VirtualClock()
         let quota = RequestQuota(perSecond: 2, bound: 3, now: clock.registryClock.monotonicMilliseconds)

@@ -8,7 +8,7 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// A store on a virtual clock with the doors before it, called without sockets.
+/// A registry on a virtual clock with the HTTP APIs in front of it, called without sockets.
 struct Bench {
     let clock = VirtualClock()
     let registry: Registry
@@ -45,7 +45,7 @@ struct Bench {
             routes, counters: counters, clock: clock.registryClock, authenticator: authenticator, rules: rules)
     }
 
-    /// Asks by method and target, with a JSON body when there is one.
+    /// Sends a request, with an optional JSON body.
     func ask(
         _ method: RequestMethod, _ target: String, _ body: String? = nil, headers: HTTPFields = [:],
         from origin: HTTPCall.Origin = HTTPCall.Origin()
@@ -58,19 +58,19 @@ struct Bench {
                 method: method, target: target, headers: headers, body: Array((body ?? "").utf8), origin: origin))
     }
 
-    /// Registers and gives the id.
+    /// Registers an instance and returns its ID.
     func register(_ service: String, _ value: String, _ more: String = "") async throws -> String {
         let answer = await ask(.post, "/api/v1/instances", Self.body(service, value, more))
         try #require(answer.status == .created, "\(answer.text)")
         return try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
     }
 
-    /// A registration's body; `more` starts with a comma.
+    /// Returns a registration body. `more` must start with a comma.
     static func body(_ service: String, _ value: String, _ more: String = "") -> String {
         #"{"service_name":"\#(service)","endpoint":{"type":"tcp","value":"\#(value)"}\#(more)}"#
     }
 
-    /// Ids of a listing, sorted.
+    /// Lists the instances and returns their sorted IDs.
     func ids(_ query: String = "") async throws -> [String] {
         let answer = await ask(.get, "/api/v1/instances" + query)
         try #require(answer.status == .ok, "\(answer.text)")
@@ -78,7 +78,7 @@ struct Bench {
         return list.compactMap { $0.member("id")?.stringValue }.sorted()
     }
 
-    /// Puts a value as an etcd door would.
+    /// Writes a value as the etcd API would.
     func put(
         _ key: String, _ value: String, lease: LeaseRequest = .permanent, in namespace: Namespace = .default
     ) throws {

@@ -6,7 +6,7 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// Remembers what was wished, and answers what it was told to.
+/// A fake cluster that records its calls and returns canned results.
 private final class RecordingCluster: ClusterControl {
     private let wishes = Mutex<[String]>([])
     private let isPreserving = Mutex(false)
@@ -236,7 +236,7 @@ struct ClusterDoorTests {
     }
 
     @Test(
-        "Without a cluster every path answers 409 and says how to begin",
+        "Without gossip, every cluster route returns 409 and names the --gossip flag",
         arguments: [
             (.get, "members", nil), (.get, "sync", nil), (.post, "join", #"{"addresses":["a:1"]}"#),
             (.post, "leave", nil), (.post, "force-leave/x", nil), (.get, "keys", nil), (.post, "keys/rotate", nil),

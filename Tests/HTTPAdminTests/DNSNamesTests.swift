@@ -4,7 +4,7 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// What the admin API says of the DNS, which is played here.
+/// The DNS fields in HTTP API responses, with a fake name lookup.
 struct DNSNamesTests {
     private func bench() throws -> Bench {
         try Bench(
@@ -21,7 +21,7 @@ struct DNSNamesTests {
     }
 
     @Test(
-        "a registration is told when it is not answered, or at other names than its service has",
+        "A registration response reports when the instance does not resolve or has unexpected names",
         arguments: [
             ("web.api", "10.0.0.8:8000", #""dns":true,"dns_names":["web-api.example","one.web-api.example"]}"#),
             (
@@ -39,7 +39,7 @@ struct DNSNamesTests {
         #expect(answer.text.hasSuffix(#""dns_names":[]}"#) == words.contains("false"))
     }
 
-    @Test("what is answered at the name of its service is shown as Amalgam8's registry shows it")
+    @Test("An instance that resolves under its service name is shown without DNS fields, as in Amalgam8")
     func expected() async throws {
         let bench = try bench()
         let answer = await bench.ask(.post, "/api/v1/instances", Bench.body("Web", "10.0.0.8:80"))
@@ -50,7 +50,7 @@ struct DNSNamesTests {
         #expect(await bench.ask(.get, "/api/v1/instances?fields=dns_names").text.contains(#""dns_names":["#))
     }
 
-    @Test("other names stand wherever an instance or a service is shown")
+    @Test("Unexpected DNS names appear in every instance and service response")
     func everywhere() async throws {
         let bench = try bench()
         let id = try await bench.register("web.api", "10.0.0.8:80")

@@ -5,13 +5,13 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// What services are, at `/api/v1/definitions`.
+/// Service definitions at `/api/v1/definitions`.
 struct DefinitionTests {
-    /// Blanks, order, escapes, numbers and unknown members as nobody would write them anew.
+    /// A definition whose whitespace, order, escapes and number format would not survive re-encoding.
     private static let odd =
         " {\"x\" : 1.50e+1,\n\t\"content_hash\":\"Qm\\u0041\", \"requirements\":{ \"cpu\":0.5 ,\"gpu\":\"any\"} }\n"
 
-    @Test("Each request has its status, in this order")
+    @Test("A sequence of definition requests returns the expected statuses")
     func statuses() async throws {
         let bench = try Bench()
         let steps: [(method: RequestMethod, path: String, body: String?, status: HTTPStatus)] = [
@@ -35,7 +35,7 @@ struct DefinitionTests {
     }
 
     @Test(
-        "What is no definition is refused, and the refusal names the member",
+        "An invalid definition is rejected with an error that names the field",
         arguments: [
             ("", "body"), ("null", "body: expected an object"), ("[]", "body"), ("\"web\"", "body"), ("{", "body"),
             ("{} {}", "body"), (#"{"content_hash":5}"#, "content_hash: expected a string, got 5"),
@@ -60,7 +60,7 @@ struct DefinitionTests {
         #expect(await bench.ask(.get, "/api/v1/definitions/web").status == .notFound)
     }
 
-    @Test("A definition comes back octet for octet, and stands in the list as it is")
+    @Test("A definition is returned byte for byte and appears unchanged in the list")
     func octets() async throws {
         let bench = try Bench()
         for (service, text) in [("odd", Self.odd), ("marked", "\u{feff}" + Self.odd), ("null", #"{"cpu":null}"#)] {
@@ -74,7 +74,7 @@ struct DefinitionTests {
         #expect(definitions == .object([("marked", odd), ("null", .object([("cpu", .null)])), ("odd", odd)]))
     }
 
-    @Test("Long lists come in parts, by number and by octets")
+    @Test("Long lists are paginated by count and by size")
     func parts() async throws {
         let bench = try Bench()
         let long = #"{"x":""# + String(repeating: "y", count: 1 << 20) + #""}"#
@@ -97,7 +97,7 @@ struct DefinitionTests {
         #expect(names == (0..<1_005).map { "s \(10_000 + $0)" })
     }
 
-    @Test("Nothing else shows definitions, and their tenant's capacity bounds them")
+    @Test("Definitions do not appear in other lists, and the namespace capacity limits them")
     func apart() async throws {
         var limits = RegistryLimits()
         limits.namespaceCapacity = 1
@@ -111,7 +111,7 @@ struct DefinitionTests {
             #expect(answer.text.contains("[]"), "\(answer.text)")
         }
         #expect(bench.registry.range(namespace: .default, lower: [], upper: nil).entries.isEmpty)
-        // An instance takes no place from a definition.
+        // Instances and definitions have separate capacities.
         _ = try await bench.register("web", "10.0.0.1:80")
     }
 }

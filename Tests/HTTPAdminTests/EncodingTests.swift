@@ -4,15 +4,15 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-@Suite("Text that is no UTF-8")
+@Suite("Invalid UTF-8")
 struct EncodingTests {
-    /// `Müller` and others as other encodings write them.
+    /// Invalid sequences, such as `Mül` in Latin-1, each with its first invalid byte.
     private static let encodings: [(octets: [UInt8], first: String)] = [
         ([0x4d, 0xfc, 0x6c], "0xFC"), ([0x80], "0x80"), ([0xcc, 0xf3, 0xeb], "0xCC"), ([0xc4, 0xe3], "0xC4"),
         ([0xc0, 0xaf], "0xC0"), ([0xed, 0xa0, 0x80], "0xED"), ([0xe2, 0x82], "0xE2"), ([0xf5, 0x80], "0xF5"),
     ]
 
-    /// A body with `#` where the text stands.
+    /// Sends `body` with its `#` replaced by the given bytes.
     private func send(_ bench: Bench, _ method: RequestMethod, _ path: String, _ body: String, _ octets: [UInt8])
         async -> (HTTPAnswer, offset: Int)
     {
@@ -24,7 +24,7 @@ struct EncodingTests {
     }
 
     @Test(
-        "It is refused in every field, and the refusal names the place",
+        "Invalid UTF-8 in any field is rejected with the field name and offset",
         arguments: [
             ("metadata", Bench.body("web", "a:1", ##","metadata":{"owner":"#"}"##)),
             ("metadata", Bench.body("web", "a:1", ##","metadata":{"#":1}"##)),
@@ -53,14 +53,14 @@ struct EncodingTests {
         #expect(bench.registry.counts().entries == 1)
     }
 
-    @Test("Text in UTF-8 comes back as it was")
+    @Test("Valid UTF-8 is returned unchanged")
     func accepted() async throws {
         let bench = try Bench()
         let id = try await bench.register("web", "a:1", #","metadata":"Müller 你 😀""#)
         #expect(await bench.ask(.get, "/api/v1/instances/\(id)").text.contains(#""metadata":"Müller 你 😀""#))
     }
 
-    @Test("Values that etcd's clients put with other octets reach no JSON answer and no event")
+    @Test("Invalid UTF-8 written through etcd never reaches a JSON response or event")
     func throughEtcd() async throws {
         let bench = try Bench()
         for (number, encoding) in Self.encodings.enumerated() {
@@ -85,7 +85,7 @@ struct EncodingTests {
             Issue.record("no stream: \(feed.status)")
             return
         }
-        // The first piece has all of them.
+        // The first chunk contains all events.
         let (pieces, continuation) = AsyncStream<[UInt8]>.makeStream()
         let first = await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await produce { continuation.yield($0) } }

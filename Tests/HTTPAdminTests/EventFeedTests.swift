@@ -6,7 +6,7 @@ import Testing
 @testable import HTTPServer
 
 struct EventFeedTests {
-    /// Runs a stream until `count` events came, and gives their text.
+    /// Reads a stream until `count` events have arrived, and returns their text.
     private func events(_ answer: HTTPAnswer, count: Int) async -> [String] {
         guard case .stream(let produce) = answer.body else {
             Issue.record("no stream: \(answer.status)")
@@ -149,7 +149,7 @@ struct EventFeedTests {
         let second = await bench.ask(.get, "/api/v1/events")
         #expect(second.status == .serviceUnavailable)
         #expect(bench.counters.total(.streamRefused) == 1)
-        // A stream that never began gives its place back too.
+        // A stream that never started also releases its slot.
         first = nil
         #expect(await bench.ask(.get, "/api/v1/events").status == .ok)
     }

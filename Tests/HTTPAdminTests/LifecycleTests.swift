@@ -48,7 +48,7 @@ struct LifecycleTests {
         }
     }
 
-    @Test("Heartbeats of a list that wait for a store elsewhere, and one that takes none")
+    @Test("Batch heartbeats wait for an external store, and return 503 if it is unavailable")
     func heartbeatsElsewhere() async throws {
         let bench = try Bench { WaitingWriter(registry: $0) }
         var ids: [String] = []
@@ -62,7 +62,7 @@ struct LifecycleTests {
         #expect(away.status == .serviceUnavailable && away.headers[.retryAfter] == "7")
     }
 
-    /// One that never answers at once, and is away for the id `away`.
+    /// A writer without a synchronous fast path, which is unavailable for the ID `away`.
     private struct WaitingWriter: RegistryWriter {
         let registry: Registry
 
@@ -99,7 +99,7 @@ struct LifecycleTests {
         bench.clock.advance(milliseconds: 3_600_000)
         _ = bench.registry.expireDue()
         #expect(try await bench.ids("?service_name=web") == [id])
-        // Coming back starts the lease again.
+        // Returning to service restarts the lease.
         _ = try await bench.register("web", "a", #","ttl":10"#)
         bench.clock.advance(milliseconds: 11_000)
         _ = bench.registry.expireDue()
@@ -154,7 +154,7 @@ struct LifecycleTests {
         #expect(answer.status.code == status)
     }
 
-    // MARK: Entries that an etcd door wrote
+    // MARK: Entries written through etcd
 
     @Test func foreignEntriesAreShown() async throws {
         let bench = try Bench()
@@ -178,7 +178,7 @@ struct LifecycleTests {
         let key = "/skydns/local/skydns/rails/1"
         try bench.put(key, #"{"host":"10.0.0.1"}"#)
         let id = SHA256.hex(Array(key.utf8), digits: 16)
-        // Without a lease a heartbeat is no mistake, and without effect.
+        // A heartbeat for an entry without a lease succeeds and has no effect.
         #expect(await bench.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
         let update = await bench.ask(.put, "/api/v1/instances/\(id)", Bench.body("rails", "b"))
         #expect(update.status == .conflict)

@@ -7,7 +7,7 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// Routers over a few operations of their own, without a store.
+/// Builds routers with a few test operations and no store.
 enum TestRouter {
     static let clock = RegistryClock(monotonicMilliseconds: { 5_000 }, unixMilliseconds: { 1_700_000_000_000 })
 
@@ -35,15 +35,15 @@ enum TestRouter {
 
 extension HTTPAnswer {
     var text: String { String(decoding: bytes, as: UTF8.self) }
-    /// What a refusal says in Amalgam8's words.
+    /// The `Error` field of an error response.
     var error: String? { member("Error") }
-    /// Why it refuses.
+    /// The `detail` field of an error response.
     var detail: String? { member("detail") }
 
     private func member(_ name: String) -> String? { (try? JSONValue.parse(bytes))?.member(name)?.stringValue }
 }
 
-/// What all answers of the admin port have in common.
+/// Behavior shared by all responses of the HTTP API.
 struct Amalgam8MannersTests {
     private func echo(_ headers: HTTPFields = [:], body: String = "{}") -> HTTPCall {
         var headers = headers

@@ -6,9 +6,9 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-@Suite("Registrations that stay")
+@Suite("Permanent registrations")
 struct PermanentLeaseTests {
-    @Test("lease never outlives every lease, and is shown as one that has none", arguments: ["", #","ttl":30"#])
+    @Test("An instance with lease never does not expire and is shown without a ttl", arguments: ["", #","ttl":30"#])
     func never(more: String) async throws {
         let bench = try Bench()
         let answer = await bench.ask(
@@ -20,7 +20,7 @@ struct PermanentLeaseTests {
         _ = bench.registry.expireDue()
         #expect(try await bench.ids() == [id])
         #expect(await bench.ask(.put, "/api/v1/instances/\(id)/heartbeat").status == .ok)
-        // Registered again without it, it has a lease again.
+        // Registering again without `never` restores the lease.
         _ = try await bench.register("web", "a:1")
         bench.clock.advance(milliseconds: 31_000)
         _ = bench.registry.expireDue()

@@ -4,7 +4,7 @@ import Testing
 @testable import HTTPServer
 
 struct QueryTests {
-    /// a and b are up, c starts, d is out of service.
+    /// Registers `web` instances a and b (up), c (starting) and d (out of service), and `api` instance e.
     private func filled() async throws -> Bench {
         let bench = try Bench()
         for (id, more) in [
@@ -55,7 +55,7 @@ struct QueryTests {
         let bench = try Bench()
         _ = try await bench.register("web", "h:80", #","instance_id":"i","metadata":{"k":1},"tags":["t"]"#)
         let text = await bench.ask(.get, "/api/v1/instances?fields=" + names).text
-        // Members have one order, whatever the order asked for.
+        // Fields have a fixed order, regardless of the requested order.
         let object = #""id":"i""# + (names == "service_name" ? expected : "")
         let rest = names == "service_name" ? "" : expected
         #expect(text == #"{"instances":[{\#(object),"endpoint":{"type":"tcp","value":"h:80"}\#(rest)}]}"#)

@@ -3,10 +3,10 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-@Suite("What a refusal says")
+@Suite("Error details")
 struct ReasonTests {
     @Test(
-        "Every refusal has its reason in the body, beside Amalgam8's text",
+        "Every error response has a detail in addition to Amalgam8's message",
         arguments: [
             (.post, "/api/v1/instances", #"{"ttl":"30"}"#, 400, "ttl: expected a whole number"),
             (.post, "/api/v1/instances", "{", 400, "body at byte 1: expected a field name"),
@@ -47,7 +47,7 @@ struct ReasonTests {
 
     private static let long = String(repeating: "s", count: 65)
 
-    @Test("Tokens and content types are refused with a reason that does not repeat them")
+    @Test("Errors never echo the token or the content type")
     func heads() async throws {
         let bench = try Bench()
         let fields: [HTTPFields] = [

@@ -49,7 +49,7 @@ struct RegistrationTests {
         (#"{"weight":-1}"#, "Failed to register instance"), (#"{"text":1}"#, "Failed to register instance"),
         (#"{"ttl_answer":2147483648}"#, "Failed to register instance"),
         (#"{"instance_id":1}"#, "Failed to register instance"),
-        // What is required
+        // Required fields
         ("{}", "Service name is required"), (#"{"service_name":"","endpoint":null}"#, "Service name is required"),
         (#"{"service_name":null}"#, "Service name is required"),
         (#"{"service_name":"x"}"#, "Instance endpoint is required"),
@@ -201,12 +201,12 @@ struct RegistrationTests {
         #expect(answer.error == "No")
     }
 
-    /// A store whose cluster cannot be written.
+    /// An external store that rejects all writes as unavailable.
     private static func unreachable(_ registry: Registry) -> StandInStore {
         StandInStore(registry, refusal: { _ in .unavailable(reason: "no quorum", retryAfterSeconds: 2) })
     }
 
-    @Test("writes to a store that cannot be reached are told when to try again")
+    @Test("A write to an unreachable store returns 503 with Retry-After")
     func unreachableStore() async throws {
         let bench = try Bench(writer: Self.unreachable)
         for (method, path, body) in [
@@ -221,7 +221,7 @@ struct RegistrationTests {
         #expect(bench.registry.counts().entries == 0)
     }
 
-    @Test("a store that was not read yet has no lists, not empty ones, and does not say that an instance is gone")
+    @Test("Until the external store is loaded, requests return 503 rather than an empty list or 410")
     func unreadStore() async throws {
         let bench = try Bench(writer: { StandInStore($0, hasContent: false) })
         for path in ["/api/v1/instances", "/api/v1/services", "/api/v1/services/web", "/api/v1/instances/a"] {

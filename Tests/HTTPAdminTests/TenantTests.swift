@@ -4,7 +4,7 @@ import Testing
 @testable import HTTPAdmin
 @testable import HTTPServer
 
-/// Two tenants at the admin API, told apart by their tokens.
+/// Isolation between two tenants of the HTTP API.
 struct TenantTests {
     /// The token is the tenant's name.
     private struct ByName: Authenticator {
@@ -33,7 +33,7 @@ struct TenantTests {
         await bench.ask(.get, "/api/v1/" + path, headers: [.authorization: "Bearer " + tenant])
     }
 
-    @Test("Each sees its own skipped values, services and their names alone")
+    @Test("Each tenant sees only its own skipped values, services and DNS names")
     func apart() async throws {
         let names = DNSNames(
             hasDomain: { $0.tenant == "blue" }, ofEntry: { _ in [] }, ofService: { ["at-\($0).\($1.tenant)"] })

@@ -5,14 +5,14 @@ import Testing
 
 @testable import HTTPClient
 
-@Suite("Kept connections", .timeLimit(.minutes(1)))
+@Suite("Connection pool", .timeLimit(.minutes(1)))
 struct KeptConnectionTests {
     private static let reply = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
     private static let answer: [RawServer.Step] = [.request, .send(reply)]
 
     private func count(_ text: String) -> Int { text.ranges(of: "\r\n\r\n").count }
 
-    @Test("Requests one after another share a connection; those that are not idempotent get a new one")
+    @Test("Sequential requests share a connection, but non-idempotent ones get a new one")
     func shared() async throws {
         let two = Self.answer + Self.answer + [.clientCloses]
         try await RawServer.run([two, Self.answer + [.clientCloses]]) { server in
@@ -27,7 +27,7 @@ struct KeptConnectionTests {
         }
     }
 
-    @Test("One that the server closes while it waits is forgotten")
+    @Test("An idle connection that the server closes is removed from the pool")
     func closedWhileWaiting() async throws {
         try await RawServer.run([Self.answer, Self.answer]) { server in
             let agent = HTTPAgent(server.origin)
@@ -39,7 +39,7 @@ struct KeptConnectionTests {
         }
     }
 
-    @Test("What was sent as the server closed is sent once more, on a new connection, and never again")
+    @Test("A request that fails on a pooled connection is retried exactly once on a new one")
     func closedUnderRequest() async throws {
         try await RawServer.run([Self.answer + [.request], Self.answer + [.request], [.request]]) { server in
             let agent = HTTPAgent(server.origin)
@@ -53,7 +53,7 @@ struct KeptConnectionTests {
         }
     }
 
-    @Test("Octets that nobody asked for end the connection")
+    @Test("Unsolicited bytes close the connection")
     func unasked() async throws {
         let more: [RawServer.Step] = [.request, .send(Self.reply + Self.reply), .clientCloses]
         try await RawServer.run([more, more]) { server in
@@ -66,7 +66,7 @@ struct KeptConnectionTests {
         }
     }
 
-    @Test("Beyond their bound and their time they are closed, and when nobody asks any more")
+    @Test("Idle connections are closed after their timeout, beyond the pool limit and when the client is released")
     func bounds() async throws {
         let one = Self.answer + [.clientCloses]
         try await RawServer.run([one, one, one]) { server in
@@ -80,7 +80,7 @@ struct KeptConnectionTests {
         }
     }
 
-    /// Counts how often the socket is asked for octets.
+    /// Counts the channel's `read` calls.
     private final class ReadCounter: ChannelOutboundHandler {
         typealias OutboundIn = Any
         var reads = 0
@@ -91,7 +91,7 @@ struct KeptConnectionTests {
         }
     }
 
-    @Test("The socket is read only while somebody waits")
+    @Test("The socket is read only while a caller is waiting")
     func backpressure() throws {
         let channel = EmbeddedChannel()
         let counter = ReadCounter()

@@ -4,15 +4,15 @@ import Synchronization
 
 @testable import HTTPClient
 
-/// A server that says what a test has written down, connection by connection, and notes what it hears.
+/// A server that runs a script for each connection and records what it receives.
 final class RawServer: Sendable {
     enum Step: Sendable {
-        /// Waits for the end of one more request's head.
+        /// Waits for the next complete request head.
         case request
         case send(String)
-        /// Each octet in a segment of its own.
+        /// Sends each byte in a separate write.
         case sendSlowly(String)
-        /// Sends nothing more, but reads on.
+        /// Closes the sending side.
         case end
         /// Waits until the client closes.
         case clientCloses
@@ -24,10 +24,10 @@ final class RawServer: Sendable {
 
     private init(_ origin: HTTPOrigin) { self.origin = origin }
 
-    /// What each connection has heard, in the order in which they came.
+    /// The text received on each connection, in the order the connections were accepted.
     var heard: [String] { noted.withLock { $0 } }
 
-    /// Runs a server around a test. After its steps a connection is closed; one without steps is closed at once.
+    /// Runs a server while `body` runs. Each connection is closed after its steps, or immediately if it has none.
     static func run(_ connections: [[Step]], _ body: (RawServer) async throws -> Void) async throws {
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
@@ -76,7 +76,7 @@ final class RawServer: Sendable {
                     case .sendSlowly(let text):
                         for octet in text.utf8 { try await outbound.write(ByteBuffer(bytes: [octet])) }
                     case .end: outbound.finish()
-                    // Whoever has not read all resets the connection, which closes it as well.
+                    // A client that closes with unread data causes a reset, which also counts as closed.
                     case .clientCloses: while (try? await pieces.next()) != nil {}
                     case .tell(let call): call()
                     }

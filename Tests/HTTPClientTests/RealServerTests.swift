@@ -8,11 +8,11 @@ import Testing
 
 @testable import HTTPClient
 
-@Suite("Servers of others, and our own", .timeLimit(.minutes(1)))
+@Suite("HTTP client against real servers", .timeLimit(.minutes(1)))
 struct RealServerTests {
     private static func read(_ path: String) throws -> [UInt8] { Array(try Data(contentsOf: URL(filePath: path))) }
 
-    /// Runs nginx with a folder of its own: plain, with TLS that demands certificates, and on a socket.
+    /// Runs nginx in a temporary folder with plain, TLS (with client certificates) and Unix socket listeners.
     private func withNginx(
         _ body: (_ plain: HTTPOrigin, _ secure: HTTPOrigin, _ socket: HTTPOrigin, TestAuthority) async throws -> Void
     ) async throws {
@@ -49,7 +49,7 @@ struct RealServerTests {
 
     private func text(_ reply: HTTPReply) -> String { String(decoding: reply.body, as: UTF8.self) }
 
-    @Test("nginx: plain, over TLS with certificates, and on a socket")
+    @Test("The client talks to nginx over plain HTTP, mutual TLS and a Unix socket")
     func nginx() async throws {
         try await withNginx { plain, secure, socket, authority in
             for origin in [plain, socket] {
@@ -77,7 +77,7 @@ struct RealServerTests {
         }
     }
 
-    /// What cannot be asked says why.
+    /// Checks that each kind of connection failure reports its reason.
     private func refusals(_ plain: HTTPOrigin, _ secure: HTTPOrigin, _ tls: ClientTLS) async throws {
         let wrong = HTTPOrigin(host: "127.0.0.1", port: plainPort(plain), isSecure: true)
         let closed = HTTPOrigin(host: "127.0.0.1", port: try await FreePorts.take(1)[0])
@@ -98,7 +98,7 @@ struct RealServerTests {
         if case .network(_, let port) = origin.place { port } else { 0 }
     }
 
-    /// Counts to a number in pieces, or echoes a body.
+    /// Streams 100 numbered lines for GET, and otherwise echoes the body.
     private struct Responder: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             .read { call in
@@ -115,7 +115,7 @@ struct RealServerTests {
         func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer? { nil }
     }
 
-    @Test("Our own server: streams and bodies")
+    @Test("The client exchanges buffered and streamed bodies with the regdns HTTP server")
     func own() async throws {
         let listener = try await HTTPListener.bind(
             [ListenAddress(host: "127.0.0.1", port: 0)], responder: Responder(), counters: HTTPCounters())

@@ -21,7 +21,7 @@ struct RedirectTests {
     }
 
     @Test(
-        "Within a server they keep everything",
+        "A same-origin redirect keeps the credentials",
         arguments: [
             ("/d?e", "/d?e"), ("d", "/a/d"), ("?e", "/a/b?e"), ("", "/a/b?c"), ("/d#f", "/d"), ("/ü", "/%C3%BC"),
         ])
@@ -36,7 +36,7 @@ struct RedirectTests {
         }
     }
 
-    @Test("Another server hears no credentials")
+    @Test("A cross-origin redirect drops the credentials")
     func otherServer() async throws {
         try await RawServer.run([Self.answer]) { other in
             try await RawServer.run([Self.redirect("\(other.origin)/new")]) { server in
@@ -50,7 +50,7 @@ struct RedirectTests {
         }
     }
 
-    @Test("They are replies when nobody follows them: without the option, beyond the bound, and of a POST")
+    @Test("A redirect is returned as is when following is disabled, the limit is reached or the method is POST")
     func unfollowed() async throws {
         let loop = Self.redirect("/again", 307)
         for (method, max, connections) in [(HTTPMethod.GET, 0, 1), (.GET, 2, 3), (.POST, 2, 1)] {
@@ -63,7 +63,7 @@ struct RedirectTests {
         }
     }
 
-    @Test("They lead to HTTP only", arguments: ["ftp://127.0.0.1/", "http://", "file:///etc/hostname"])
+    @Test("A redirect to anything but an HTTP URL fails", arguments: ["ftp://127.0.0.1/", "http://", "file:///etc/hostname"])
     func elsewhere(location: String) async throws {
         try await RawServer.run([Self.redirect(location)]) { server in
             let agent = HTTPAgent(server.origin, settings: .init(redirectsMax: 1))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import HTTPClient
 
-@Suite("Replies of a raw server", .timeLimit(.minutes(1)))
+@Suite("HTTP response parsing", .timeLimit(.minutes(1)))
 struct ReplyTests {
     struct Good: Sendable, CustomTestStringConvertible {
         let name: String
@@ -37,7 +37,7 @@ struct ReplyTests {
             stays: false),
     ]
 
-    @Test("Read whole, in one piece and octet by octet", arguments: good, [false, true])
+    @Test("Valid responses are parsed, whether sent at once or byte by byte", arguments: good, [false, true])
     func whole(reply: Good, slowly: Bool) async throws {
         let last: RawServer.Step = reply.stays ? .clientCloses : .end
         let steps: [RawServer.Step] = [.request, slowly ? .sendSlowly(reply.text) : .send(reply.text), last]
@@ -51,7 +51,7 @@ struct ReplyTests {
         }
     }
 
-    @Test("A server that closes at once has closed the connection, however late the client looks")
+    @Test("A server that closes immediately is always reported as having closed the connection")
     func closed() async throws {
         try await RawServer.run([]) { server in
             let agent = HTTPAgent(server.origin)
@@ -104,7 +104,7 @@ struct ReplyTests {
             why: "sent a response of more than 1000 bytes"),
     ]
 
-    @Test("Broken ones are told, and not asked for again", arguments: bad)
+    @Test("Malformed responses are reported and not retried", arguments: bad)
     func broken(reply: Bad) async throws {
         try await RawServer.run([[.request, .send(reply.text), .end, .clientCloses]]) { server in
             let agent = HTTPAgent(server.origin, settings: .init(bodyMax: 1_000))
@@ -139,7 +139,7 @@ struct ReplyTests {
             waits: HTTPWaits(whole: short), why: "did not respond within \(short)"),
     ]
 
-    @Test("Servers that stall are left", arguments: slow)
+    @Test("A request to a stalled server times out", arguments: slow)
     func stalled(reply: Slow) async throws {
         try await RawServer.run([[.request, .send(reply.text), .clientCloses]]) { server in
             var request = HTTPRequest(.GET, "/")
@@ -149,7 +149,7 @@ struct ReplyTests {
         }
     }
 
-    @Test("A reply is handed on as it comes")
+    @Test("A response body is streamed as it arrives")
     func pieces() async throws {
         let head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
         try await RawServer.run([[.request, .send(head + "3\r\none\r\n"), .request, .clientCloses]]) { server in
@@ -159,12 +159,12 @@ struct ReplyTests {
                 return try await body.next().map { String(buffer: $0) }
             }
             #expect(first == "one")
-            // It was left before its end.
+            // The response was abandoned, so its connection is not pooled.
             #expect(agent.keptConnections == 0)
         }
     }
 
-    @Test("Lines are handed on whole, in whichever pieces they come")
+    @Test("Lines are reassembled across chunks, up to the length limit")
     func lines() async throws {
         let head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
         let chunks = ["on", "e\n\ntw", "o\nthree"].map { String($0.utf8.count, radix: 16) + "\r\n\($0)\r\n" }.joined()
@@ -183,7 +183,7 @@ struct ReplyTests {
         }
     }
 
-    @Test("Who is cancelled closes the connection", arguments: [true, false])
+    @Test("Cancelling a request closes its connection", arguments: [true, false])
     func cancelled(hasHead: Bool) async throws {
         let text = hasHead ? "HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc" : "HTTP/1.1"
         let (sent, send) = AsyncStream<Void>.makeStream()
@@ -204,7 +204,7 @@ struct ReplyTests {
 }
 
 extension HTTPAgent {
-    /// Waits until so many connections are kept: they come back on their event loops.
+    /// Waits until the pool has this many idle connections, which are returned to it asynchronously.
     func settle(kept count: Int) async throws {
         while keptConnections != count {
             try Task.checkCancellation()

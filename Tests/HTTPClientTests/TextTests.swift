@@ -3,10 +3,10 @@ import Testing
 
 @testable import HTTPClient
 
-@Suite("URLs, requests and events as text")
+@Suite("URL, request and event syntax")
 struct TextTests {
     @Test(
-        "URLs",
+        "Valid URLs are split into origin, path and query",
         arguments: [
             ("http://h", "http://h:80", "", nil), ("HTTPS://h/", "https://h:443", "/", nil),
             ("http://[::1]:9/a b?c=d", "http://[::1]:9", "/a%20b", "c=d"), ("http://h:?", "http://h:80", "", ""),
@@ -17,21 +17,21 @@ struct TextTests {
     }
 
     @Test(
-        "Texts that are none",
+        "Invalid URLs are rejected",
         arguments: [
             "", "h", "http:/h", "http://", "http://:80", "http://h:0", "http://h:65536", "http://h:8x", "http://u@h",
             "http://[::1", "http://[::1]x", "http://h#f", "ftp://h", "http://a b",
         ])
     func noURL(text: String) { #expect(HTTPURL(text) == nil) }
 
-    @Test("A target that would end its line is refused", arguments: ["", "/a b", "/a\r\nX: y", "/ü"])
+    @Test("A request target that would break the request line is rejected", arguments: ["", "/a b", "/a\r\nX: y", "/ü"])
     func target(text: String) async throws {
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
         let error = await #expect(throws: HTTPFailure.self) { try await agent.send(HTTPRequest(.GET, text)) }
         #expect(error?.kind == .request)
     }
 
-    @Test("So is a method", arguments: ["", "GET /a", "GET /a HTTP/1.1\r\nX: y\r\n\r\nGET"])
+    @Test("A method that would break the request line is rejected", arguments: ["", "GET /a", "GET /a HTTP/1.1\r\nX: y\r\n\r\nGET"])
     func method(text: String) async throws {
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
         let request = HTTPRequest(HTTPMethod(rawValue: text), "/")
@@ -39,7 +39,7 @@ struct TextTests {
         #expect(error?.kind == .request)
     }
 
-    @Test("So is a field", arguments: [("X", "a\r\nY: b"), ("X", "\0"), ("X: a\r\nY", "b"), ("", "a"), ("ü", "a")])
+    @Test("A header with an invalid name or value is rejected", arguments: [("X", "a\r\nY: b"), ("X", "\0"), ("X: a\r\nY", "b"), ("", "a"), ("ü", "a")])
     func field(name: String, value: String) async throws {
         let request = HTTPRequest(.GET, "/", headers: [name: value])
         let agent = HTTPAgent(HTTPOrigin(socket: "/nowhere"))
@@ -47,7 +47,7 @@ struct TextTests {
         #expect(error?.kind == .request)
     }
 
-    @Test("Events arrive whole whatever the pieces")
+    @Test("Events are parsed regardless of chunk boundaries")
     func events() {
         let text =
             ": hello\n\nid: 7\nevent: registered\ndata: {\"a\":\ndata: 1}\n\nid: 8\n\n"
@@ -69,7 +69,7 @@ struct TextTests {
         }
     }
 
-    @Test("An event that is too long is dropped, the next one is read")
+    @Test("An oversized event is dropped and the next one is parsed")
     func longEvent() {
         var parser = EventStreamParser()
         #expect(parser.feed([UInt8](repeating: 0x61, count: EventStreamParser.maxEventBytes + 1)).isEmpty)

@@ -7,19 +7,19 @@ import Testing
 
 @testable import HTTPServer
 
-/// One connection on a virtual event loop: protocol, deadlines, bounds.
+/// Protocol handling, timeouts and limits of one connection on an embedded event loop.
 struct ConnectionTests {
-    /// A connection whose jobs are answered when the test says so.
+    /// A connection whose requests the test responds to manually.
     struct Connection {
         let loop = EmbeddedEventLoop()
         let channel: EmbeddedChannel
         private let counters = HTTPCounters()
         let held: HeldBytes
         private let jobs = JobList()
-        /// Stands for HTTP/2.
+        /// A fake HTTP/2 handler.
         let http2 = OtherProtocol()
 
-        /// - Parameter submit: answers requests; nil to keep them for the test.
+        /// - Parameter submit: Handles requests. If nil, they are collected for `takeJobs`.
         init(
             _ change: (inout HTTPLimits) -> Void = { _ in }, submit: (@Sendable (HTTPJob) -> Void)? = nil
         ) throws {
@@ -63,7 +63,7 @@ struct ConnectionTests {
         var isOpen: Bool { channel.isActive }
     }
 
-    /// Refuses with a status and the fault's name; what is asked otherwise the test answers.
+    /// Accepts every request, and encodes a rejection as its status and case name.
     struct PlainResponder: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan { .read { _ in .now(HTTPAnswer(status: .ok)) } }
 
@@ -144,7 +144,7 @@ struct ConnectionTests {
         #expect(bodies == ["0", "1", "2", "3", "4"])
     }
 
-    // MARK: Deadlines
+    // MARK: Timeouts
 
     @Test func silenceIsCut() throws {
         let connection = try Connection()
@@ -188,7 +188,7 @@ struct ConnectionTests {
         #expect(connection.count(.idleTimeout) == 1)
     }
 
-    // MARK: Bounds
+    // MARK: Limits
 
     @Test(arguments: ["1572865", "9223372036854775807", "9223372036854775808", "18446744073709551615"])
     func announcedBodyOverTheLimit(_ length: String) throws {
@@ -218,7 +218,7 @@ struct ConnectionTests {
         #expect(!connection.isOpen)
     }
 
-    /// The cost of a body is its length, however it is cut.
+    /// Reading a body takes linear time, even in one-byte chunks.
     @Test(.timeLimit(.minutes(1))) func bodyOfSingleBytes() throws {
         let connection = try Connection()
         try connection.send("PUT /v2/keys/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
@@ -354,7 +354,7 @@ struct ConnectionTests {
         #expect(connection.held.count == 0)
     }
 
-    /// No bytes may stop the server: seeded, so that a failure can be seen again.
+    /// No input may crash the server or leak memory. Seeded, so that failures are reproducible.
     @Test(arguments: 0..<40 * SeededRandom.effort)
     func anyBytesAreTaken(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
@@ -370,7 +370,7 @@ struct ConnectionTests {
             for job in connection.takeJobs() { connection.reply(job, "x") }
         }
         _ = try connection.output()
-        // Longer than any deadline, that of idle HTTP/2 connections included.
+        // Longer than every timeout, including that of idle HTTP/2 connections.
         connection.loop.advanceTime(by: .minutes(10))
         #expect(!connection.isOpen)
         #expect(connection.held.count == 0)

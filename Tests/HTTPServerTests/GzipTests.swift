@@ -18,7 +18,7 @@ struct GzipTests {
     @Test func randomBytesComeBack() throws {
         var generator = SeededRandom.fromEnvironment()
         for _ in 0..<200 {
-            // Few different bytes make long matches, many make none; lengths pass the window now and then.
+            // A small alphabet gives long matches and a large one gives none. Some inputs exceed the window.
             let alphabet = UInt8.random(in: 1...255, using: &generator)
             let count =
                 Int.random(in: 0...2000, using: &generator) * (Int.random(in: 0...20, using: &generator) == 0 ? 40 : 1)
@@ -32,7 +32,7 @@ struct GzipTests {
     }
 }
 
-/// Decodes RFC 1952 with blocks of the fixed code only, written from the RFC and not from the encoder.
+/// A gzip decoder (RFC 1952) for fixed Huffman blocks, written from the RFC independently of the encoder.
 struct Inflater {
     enum Fault: Error { case malformed(String) }
 

@@ -6,9 +6,9 @@ import Testing
 
 @testable import HTTPServer
 
-/// Requests over HTTP/2 and their answers, without the protocol: bounds, deadlines, order.
+/// Limits, timeouts and ordering of HTTP/2 requests, with a fake stream in place of the protocol.
 struct HTTP2ExchangeTests {
-    /// Notes what an answer sends.
+    /// A fake stream that records what is sent.
     final class Stream: HTTP2Stream {
         var sent: [String] = []
         var whenTaken: [(Bool) -> Void] = []
@@ -28,7 +28,7 @@ struct HTTP2ExchangeTests {
         func breakOff() { sent.append("broken off") }
     }
 
-    /// Reads each body, and leaves the answer to the test.
+    /// Rejects `/refused` from its head and reads every other request's body.
     struct Reader: HTTPResponder {
         func plan(_ head: HTTPCall) -> HTTPPlan {
             head.target == "/refused"
@@ -112,7 +112,7 @@ struct HTTP2ExchangeTests {
         #expect(bench.stream.sent == ["200 end", "content-length=7"])
     }
 
-    @Test("What the head decides is said at once, and bodies are bounded")
+    @Test("Rejections based on the head are sent immediately, and bodies are limited")
     func refusals() throws {
         let cases: [(String, [(String, String)], Int, String)] = [
             ("/refused", [], 0, "404 end"), ("/a", [("content-length", "101")], 0, "413 end"),
@@ -151,7 +151,7 @@ struct HTTP2ExchangeTests {
         #expect(bench.held.count == 0)
     }
 
-    @Test("The requests of one connection have a part of the memory that all share")
+    @Test("The request bodies of one connection are limited to a share of the memory budget")
     func aPartOfTheMemory() throws {
         let bench = try Bench()
         bench.begin()
@@ -165,14 +165,14 @@ struct HTTP2ExchangeTests {
         #expect(stream.sent.first == "503")
         stream.whenTaken.first?(true)
         #expect(bench.held.count == 100)
-        // Answers do not count.
+        // Responses do not count against this limit.
         let third = bench.connection.request(on: other)
         third.begin(HTTP2Head(method: "GET", scheme: "http", authority: "h", path: "/a"))
         try bench.reply(500)
         #expect(other.sent.last == "500 octets end")
     }
 
-    @Test("So have its long answers, beside which short ones are sent")
+    @Test("The large responses of one connection are limited too, while small ones are still sent")
     func aPartForAnswers() throws {
         let bench = try Bench(heldBytes: 1_000_000)
         func answer(_ octets: Int) throws -> Stream {
@@ -190,7 +190,7 @@ struct HTTP2ExchangeTests {
         #expect(try answer(70_000).sent.first == "200")
     }
 
-    @Test("A stop ends the wait for what may never happen, and lets a long answer be made", arguments: [true, false])
+    @Test("Shutdown cancels long polls but lets slow responses finish", arguments: [true, false])
     func stop(endsAtStop: Bool) throws {
         let bench = try Bench()
         bench.begin(isWhole: true)
@@ -202,7 +202,7 @@ struct HTTP2ExchangeTests {
         #expect(ended.withLock { $0 } >= 1)
     }
 
-    @Test("A client that goes ends what waits for it, and what comes after is dropped")
+    @Test("A client disconnect cancels the pending work, and a late response is dropped")
     func gone() throws {
         let bench = try Bench()
         bench.begin(isWhole: true)

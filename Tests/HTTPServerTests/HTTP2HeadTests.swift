@@ -3,7 +3,7 @@ import Testing
 
 @testable import HTTPServer
 
-/// Heads that came over HTTP/2, as far as others have not looked at them.
+/// The validation of HTTP/2 request heads that the protocol layer does not do.
 struct HTTP2HeadTests {
     private static func read(
         _ change: (inout HTTP2Head) -> Void, limits: HTTPLimits = HTTPLimits()
@@ -28,14 +28,14 @@ struct HTTP2HeadTests {
         #expect(head.fields[FieldName("X")] == "1, 2")
     }
 
-    @Test("A body without a length is taken as chunks are; a whole request has none")
+    @Test("A body without a length is treated as chunked, and a request that ends with its headers has none")
     func lengths() throws {
         #expect(try Self.read { _ in }.bodyLength == .chunked)
         #expect(try Self.read { $0.isWhole = true }.bodyLength == .none)
         #expect(try Self.read { $0.fields = [("content-length", "0")] }.bodyLength == .none)
     }
 
-    @Test("The host is in :authority or in Host; without either there is none to count")
+    @Test("The host count comes from :authority or the Host headers")
     func hosts() throws {
         #expect(try Self.read { $0.authority = nil }.hosts == 0)
         let named = try Self.read {
@@ -83,7 +83,7 @@ struct HTTP2HeadTests {
         }
     }
 
-    @Test("OPTIONS may ask for the whole server, CONNECT has no path")
+    @Test("OPTIONS accepts the target *, and CONNECT needs no path")
     func methods() throws {
         let options = try Self.read {
             $0.method = "OPTIONS"

@@ -6,8 +6,8 @@ import Testing
 
 @testable import HTTPServer
 
-/// What connections may cost before TLS is agreed on, with a stand-in for TLS: a byte 22 begins the handshake, a 23
-/// ends it, an X fails it.
+/// Limits on connections before the TLS handshake completes. In the fake TLS, byte 22 starts the handshake, byte 23
+/// completes it, and X fails it.
 struct HandshakeBoundsTests {
     private struct Agreement {}
     private struct Failure: Error {}
@@ -73,7 +73,7 @@ struct HandshakeBoundsTests {
 
     private static let request = "GET /version HTTP/1.1\r\nHost: x\r\n\r\n"
 
-    @Test("Octets may come in any pieces; then the connection is one as any other")
+    @Test("After a handshake in one or several reads, the connection serves requests")
     func pieces() throws {
         let port = try Port()
         let channel = try port.connect()
@@ -88,7 +88,7 @@ struct HandshakeBoundsTests {
         #expect(try Self.send("\u{16}\u{17}" + Self.request, to: whole).hasPrefix("HTTP/1.1 200 OK\r\n"))
     }
 
-    @Test("Silence, or a handshake that does not end, is cut and counted", arguments: ["", "\u{16}", "\u{16}\u{16}"])
+    @Test("A silent client or an unfinished handshake times out and is counted", arguments: ["", "\u{16}", "\u{16}\u{16}"])
     func deadline(start: String) throws {
         let port = try Port()
         let channel = try port.connect()
@@ -104,14 +104,14 @@ struct HandshakeBoundsTests {
     @Test func failuresAreCountedAndTold() throws {
         let port = try Port()
         let channel = try port.connect()
-        // One failure may show as several errors.
+        // One failure can produce several errors.
         for text in ["\u{16}X", "X"] { _ = try? Self.send(text, to: channel) }
         #expect(port.counters.total(.handshakeFailed) == 1)
         #expect(port.failures.count.withLock { $0 } == 1)
         #expect(port.handshakes == 0)
     }
 
-    @Test("Who resets the connection before a word has only looked whether the port is open")
+    @Test("A reset before any data counts as a port probe, not a failed handshake")
     func probes() throws {
         let port = try Port()
         try port.connect().pipeline.fireErrorCaught(Failure())

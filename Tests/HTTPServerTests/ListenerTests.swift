@@ -8,14 +8,14 @@ import Testing
 
 @testable import HTTPServer
 
-/// The listener over real sockets; ports come from the kernel.
+/// Tests the listener over real sockets on ephemeral ports.
 struct ListenerTests {
     private struct Running {
         let port: Int
         let counters: HTTPCounters
     }
 
-    /// Runs a server around a body and stops it gracefully after.
+    /// Runs a server while `body` runs, then shuts it down gracefully.
     private func withServer(
         limits: HTTPLimits = HTTPLimits(), add: (inout RouteTable<HTTPServer.Operation>) -> Void = { _ in },
         hangReport: HangReport = HangReport(), on loops: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton,
@@ -35,7 +35,7 @@ struct ListenerTests {
         #expect(counters.open.connections == 0)
     }
 
-    /// Waits until somebody says that it is over, or until the task is cancelled.
+    /// A one-shot signal. `over` waits until `fire` is called or the task is cancelled.
     private final class Wait: Sendable {
         private let (ends, end) = AsyncStream<Void>.makeStream()
         func over() async { for await _ in ends {} }
@@ -74,7 +74,7 @@ struct ListenerTests {
         }
     }
 
-    /// Its end is the last thing that the server writes, and more waits before it than the sockets hold.
+    /// The response is larger than the socket buffers and is the connection's last, so closing early would truncate it.
     @Test(arguments: ["HTTP/1.0\r\n\r\n", "HTTP/1.1\r\nHost: h\r\n\r\n"])
     func longAnswersComeWholeToClientsThatHaveClosedTheirSide(end: String) async throws {
         let long = [UInt8](repeating: UInt8(ascii: "x"), count: 16 << 20)
@@ -98,7 +98,7 @@ struct ListenerTests {
         var limits = HTTPLimits()
         limits.healthTime = .milliseconds(10)
         let report = HangReport(paths: ["/health"]) {
-            // The first look finds all well, the next ones do not.
+            // The first check reports a healthy server, and later ones report a hang.
             guard isHanging.exchange(true, ordering: .relaxed) else { return nil }
             return HTTPAnswer(status: .serviceUnavailable, body: .bytes(Array("hangs".utf8)))
         }
@@ -154,7 +154,7 @@ struct ListenerTests {
                         + "Expect: 100-continue\r\nConnection: close\r\n\r\n{}"
                 ])
             #expect(expecting.hasPrefix("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 201"))
-            // A refusal by the head alone comes instead of the 100.
+            // A rejection based on the head is sent instead of 100 Continue.
             let refused = try await RawClient.exchange(
                 port: server.port,
                 [
@@ -184,7 +184,7 @@ struct ListenerTests {
         }
     }
 
-    /// A request that is refused before any route; named, since its text is long.
+    /// A request that is rejected before routing. It has a name because its text is too long to display.
     struct Malformed: CustomTestStringConvertible {
         let testDescription: String
         let text: String
@@ -218,7 +218,7 @@ struct ListenerTests {
             let text = try await RawClient.exchange(port: server.port, [request.text])
             #expect(text.hasPrefix("HTTP/1.1 \(request.status)"))
             #expect(Self.count(text, "HTTP/1.1 ") == 1)
-            // And the next client is served.
+            // The next client is still served.
             let next = try await RawClient.exchange(port: server.port, [Self.get("/open", "Connection: close\r\n")])
             #expect(next.hasPrefix("HTTP/1.1 200"))
         }
@@ -266,7 +266,7 @@ struct ListenerTests {
     func clientsThatDoNotReadAreCut() async throws {
         var limits = HTTPLimits()
         limits.writeTimeout = .milliseconds(30)
-        // More than the kernel's buffers take.
+        // Larger than the kernel's socket buffers.
         let huge = Operation("Huge", access: .open) { _ in
             HTTPAnswer(status: .ok, body: .bytes([UInt8](repeating: 0, count: 32 << 20)))
         }
@@ -310,7 +310,7 @@ struct ListenerTests {
                 port: server.port, ["GET /stream HTTP/1.0\r\n\r\n"], isComplete: { $0.contains("first") })
             #expect(old.hasSuffix("\r\n\r\nfirst\n"))
             _ = await ended.first { _ in true }
-            // A third one is still open when the server is told to stop.
+            // A third stream is open shortly before the server shuts down.
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask {
                     let text = try await RawClient.exchange(
@@ -336,7 +336,7 @@ struct ListenerTests {
         try await withServer(
             add: { routes in for path in ["/wait", "/quick"] { routes.add(.get, path, poll) } },
             { server in
-                // Closing the sending side is how a client that waits goes away; a quick answer still arrives.
+                // A half-close cancels a long poll, but a quick response still arrives.
                 let waited = try await RawClient.exchange(port: server.port, [Self.get("/wait")], halfClose: true)
                 _ = await ended.first { _ in true }
                 #expect(waited.hasSuffix("door"))
@@ -349,7 +349,7 @@ struct ListenerTests {
         let (begun, beginning) = AsyncStream<Void>.makeStream()
         let slow = Operation("Slow", access: .open) { _ in
             beginning.yield()
-            // Until the server was told to stop.
+            // Wait until shutdown begins.
             try? await gracefulShutdown()
             return HTTPAnswer(status: .ok, body: .bytes(Array("done".utf8)))
         }
@@ -364,7 +364,7 @@ struct ListenerTests {
         }
     }
 
-    @Test("A server that is late itself reads what came in time, before it calls a client late")
+    @Test("After an event loop stall, a request that arrived in time does not time out")
     func lateServer() async throws {
         var limits = HTTPLimits()
         limits.headTimeout = .seconds(1)

@@ -3,10 +3,10 @@ import Testing
 
 @testable import HTTPServer
 
-/// Long lists are written one after the other, for those who still want them.
+/// The concurrency limit for large lists.
 @Suite(.timeLimit(.minutes(1)))
 struct LongListsTests {
-    /// Lets a list begin and go on when the test says so.
+    /// Signals that a list has started, and blocks it until the test opens the gate.
     private final class Gate: Sendable {
         let begun: AsyncStream<Void>
         private let begins: AsyncStream<Void>.Continuation
@@ -24,7 +24,7 @@ struct LongListsTests {
         }
     }
 
-    @Test("One at a time; who has left before his turn gets none, and short ones wait for nobody")
+    @Test("Large lists run one at a time, cancelled waiters are dropped, and small lists do not wait")
     func turns() async throws {
         let (lists, gate) = (LongLists(1), Gate())
         let count = LongLists.items
@@ -41,7 +41,7 @@ struct LongListsTests {
         #expect(throws: APIError.self) { try result.get() }
         gate.open.yield()
         #expect(try await first == "first")
-        // Nobody else waits: it is written for a client that has only closed its sending side, too.
+        // With no queue, the list is still written for a cancelled task, since its client may only have half-closed.
         let late = Task { () throws(APIError) in
             while !Task.isCancelled { await Task.yield() }
             return try await lists.write(of: count) { () throws(APIError) in "late" }

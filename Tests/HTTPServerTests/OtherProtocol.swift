@@ -1,7 +1,7 @@
 import NIOCore
 import Synchronization
 
-/// What is spoken by connections that begin with HTTP/2's preface: keeps what comes, and ends after a while.
+/// A fake HTTP/2 handler that records its input and closes the connection after `life`.
 final class OtherProtocol: Sendable {
     static let life = TimeAmount.seconds(300)
     private let octets = Mutex<[UInt8]>([])

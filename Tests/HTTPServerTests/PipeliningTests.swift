@@ -5,11 +5,11 @@ import Testing
 
 @testable import HTTPServer
 
-/// Many requests on one connection at once: order, what is sent together, and clients that do not take their answers.
+/// Pipelined requests: ordering, batching, and clients that do not read their responses.
 struct PipeliningTests {
     typealias Connection = ConnectionTests.Connection
 
-    /// Between the connection and its socket: counts flushes, and while it is shut lets nothing out.
+    /// An outbound handler that counts flushes and holds back writes while it is shut.
     final class Valve: ChannelOutboundHandler {
         typealias OutboundIn = ByteBuffer
         typealias OutboundOut = ByteBuffer
@@ -18,7 +18,7 @@ struct PipeliningTests {
         private var isShut = false
         private var kept: [(NIOAny, EventLoopPromise<Void>?)] = []
 
-        /// Writes that wait for it to open.
+        /// The number of writes held back.
         var waiting: Int { kept.count }
 
         func shut() { isShut = true }
@@ -45,7 +45,7 @@ struct PipeliningTests {
         }
     }
 
-    /// A connection whose requests are answered at once, with their own path.
+    /// Returns a connection that responds synchronously with a body computed from the path.
     private func echoing(
         _ change: (inout HTTPLimits) -> Void = { _ in }, answer: @escaping @Sendable (String) -> String
     ) throws -> (Connection, Valve) {
@@ -76,7 +76,7 @@ struct PipeliningTests {
         #expect(paths(try connection.output()) == [50, 51])
     }
 
-    /// A burst is cut where the bytes ahead reach their bound, by many answers or by a large one.
+    /// A batch is split at its size limit, whether by many small responses or by a large one.
     @Test(arguments: [(1000, 0), (10, 30_000), (3, 1_000_000)])
     func answersBeyondTheBound(_ count: Int, _ size: Int) throws {
         let (connection, _) = try echoing { "<\($0)>" + String(repeating: "x", count: size) }
@@ -92,7 +92,7 @@ struct PipeliningTests {
         valve.shut()
         try connection.send(requests(0..<3))
         #expect(connection.held.count == 12)
-        // One more is taken in, and answered only when the first three are taken.
+        // Further requests are buffered, and handled only after the first three responses are written.
         connection.loop.advanceTime(by: .seconds(20))
         try connection.send(requests(3..<6))
         #expect(connection.held.count == 12)
@@ -111,7 +111,7 @@ struct PipeliningTests {
         #expect(connection.held.count == 0)
     }
 
-    /// Of answers without a body the socket is not heard each time; there is a bound, and none is lost at the end.
+    /// Bodiless responses do not wait for each write, up to a limit, and none is lost on close.
     @Test(arguments: [(3, 3), (100, 65)])
     func emptyAnswersAreNotWaitedFor(_ count: Int, _ waiting: Int) throws {
         let (connection, valve) = try echoing { _ in "" }
@@ -125,7 +125,7 @@ struct PipeliningTests {
         #expect(!connection.isOpen)
     }
 
-    /// An answer that takes long has no deadline, whatever was on its way when it began.
+    /// A slow handler has no timeout, even if earlier responses were being written when it started.
     @Test func anAnswerMayTakeLongBehindOthers() throws {
         let late = ConnectionTests.JobList()
         let connection = try Connection(submit: { job in
@@ -143,7 +143,7 @@ struct PipeliningTests {
         #expect(paths(try connection.output()) == Array(0..<4))
     }
 
-    @Test("Whoever closes its sending side behind several requests gets all answers, the last of which says the end")
+    @Test("A client that half-closes after several requests gets every response, the last with Connection: close")
     func halfClosed() throws {
         let late = ConnectionTests.JobList()
         let connection = try Connection(submit: { late.add($0) })
@@ -155,7 +155,7 @@ struct PipeliningTests {
         #expect(output.matches(of: /(?i)connection: close/).count == 1)
     }
 
-    @Test("A client is told to send a body behind the answers to earlier requests")
+    @Test("100 Continue is sent after the responses to earlier requests")
     func goOnComesInOrder() throws {
         let (connection, _) = try echoing { "<\($0)>" }
         try connection.send(
@@ -167,7 +167,7 @@ struct PipeliningTests {
         #expect(paths(try connection.output()) == [1])
     }
 
-    /// Many small requests behind one that waits must not be answered in calls within calls.
+    /// A long pipeline behind a blocked write must be handled in a loop, not by recursion.
     @Test func thousandsOfRequestsAtOnce() throws {
         let (connection, valve) = try echoing { "<\($0)>" }
         valve.shut()
@@ -179,7 +179,7 @@ struct PipeliningTests {
         #expect(connection.held.count == 0)
     }
 
-    /// What of a fourth request has come when one of the two sides ends.
+    /// How much of a fourth request has arrived when the server shuts down or the client half-closes.
     enum Fourth: String, CaseIterable {
         case nothing = ""
         case whole = "GET /3 HTTP/1.1\r\nHost: x\r\n\r\n"

@@ -1,11 +1,11 @@
 import NIOCore
 import NIOPosix
 
-/// A client that sends octets and reads octets: what comes back is compared as text.
+/// A client that sends raw bytes and returns the response as text.
 struct RawClient {
-    /// Connects, sends, and reads until the server closes or `isComplete` says that enough came.
+    /// Connects, sends the requests, and reads until the server closes or `isComplete` returns true.
     ///
-    /// - Parameter receiveBuffer: octets that may wait at the client's side; with few, answers wait at the server's.
+    /// - Parameter receiveBuffer: The client's `SO_RCVBUF`. A small value makes responses queue up at the server.
     static func exchange(
         port: Int, _ requests: [String], halfClose: Bool = false, receiveBuffer: Int32? = nil,
         isComplete: @Sendable (String) -> Bool = { _ in false }
@@ -33,9 +33,9 @@ struct RawClient {
                     if isComplete(text) { break }
                 }
             } catch is ChannelError {
-                // The server closed while we were sending; what came before counts.
+                // The server closed while we were sending. Return what was received.
             } catch let error as IOError where error.errnoCode == 104 || error.errnoCode == 32 {
-                // The same, as reset or broken pipe.
+                // The same, reported as a reset or a broken pipe.
             }
             return text
         }

@@ -4,9 +4,9 @@ import Testing
 
 @testable import HTTPServer
 
-/// Requests as they come off the wire.
+/// Parsing of HTTP/1.1 requests.
 struct RequestReaderTests {
-    /// What was read: `METHOD target [body]` for each request, or why there is no more.
+    /// Returns `METHOD target [body]` for each request, followed by the reason if parsing stopped early.
     private func read(_ pieces: [[UInt8]], _ limits: HTTPLimits = HTTPLimits()) -> [String] {
         var reader = RequestReader(limits: limits)
         var found: [String] = []
@@ -141,7 +141,7 @@ struct RequestReaderTests {
         #expect(changed[FieldName("a")] == "3" && changed[.host] == "h")
     }
 
-    /// However the octets are cut, the same requests come out.
+    /// The parsed requests are the same however the input is split.
     @Test(arguments: 0..<50 * SeededRandom.effort)
     func cuts(seed: Int) {
         var random = SeededRandom(seed: UInt64(seed))

@@ -5,10 +5,10 @@ import Testing
 
 @testable import HTTPServer
 
-/// Requests in traces.
+/// Request tracing.
 @Suite struct RequestTraceTests {
     @Test(
-        "traceparent is read as the W3C writes it",
+        "The traceparent header is parsed according to W3C Trace Context",
         arguments: [
             ("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", true),
             ("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00", false),
@@ -29,7 +29,7 @@ import Testing
         #expect(RequestTrace.text(parent.span) == "b7ad6b7169203331")
     }
 
-    /// Samples as the field `traceparent` asks for, and keeps what it is told.
+    /// A tracer that follows the sampling flag of `traceparent` and records the ended spans.
     private final class Recorder: RequestTracer {
         let ended = Mutex<[TracedRequest]>([])
 
@@ -43,7 +43,7 @@ import Testing
         func end(_ request: TracedRequest) { ended.withLock { $0.append(request) } }
     }
 
-    @Test("What answers a request knows its trace, at once and later; only sampled ones are told")
+    @Test("Synchronous and deferred handlers see their trace, and only sampled requests are exported")
     func router() async {
         let recorder = Recorder()
         let seen = Mutex<[UInt128?]>([])

@@ -39,7 +39,7 @@ struct RouterTests {
         }
     }
 
-    /// A door with manners of its own, below a path of any depth.
+    /// A custom dialect that takes its token from the path and accepts plain text.
     private struct PlainManners: DoorManners {
         func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
             parameters[0].isEmpty ? .none : .token(parameters[0])

@@ -2,7 +2,7 @@ import Logging
 
 @testable import HTTPServer
 
-/// A router with a few routes and the plainest manners.
+/// A router with a few routes and a minimal dialect.
 enum TestRouter {
     static func make(
         counters: HTTPCounters = HTTPCounters(), add: (inout RouteTable<HTTPServer.Operation>) -> Void = { _ in }
@@ -21,11 +21,11 @@ enum TestRouter {
             warnings: WarningLimiter(now: { 0 }), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    /// More than one slice of the listener.
+    /// A response larger than one of the listener's write chunks.
     static let long = HTTPAnswer(status: .ok, body: .bytes([UInt8](repeating: UInt8(ascii: "x"), count: 300_000)))
 }
 
-/// Takes bearer tokens and JSON; refuses with a status and the fault's name.
+/// A dialect that accepts bearer tokens and JSON, and encodes a rejection as its status and case name.
 struct TestManners: DoorManners {
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials { .bearer(in: call.headers) }
 

@@ -2,12 +2,12 @@ import JSON
 import RegdnsTestKit
 import Testing
 
-/// The JSON reader and writer by themselves.
+/// Unit tests for the JSON reader and writer.
 struct JSONTests {
     private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
     @Test(
-        "values are read as they are",
+        "Parsing preserves number text, field order and duplicate fields",
         arguments: [
             ("null", .null), (" true ", .bool(true)), ("false", .bool(false)), ("-0.0e+10", .number("-0.0e+10")),
             ("123456789012345678901234567890", .number("123456789012345678901234567890")),
@@ -20,7 +20,7 @@ struct JSONTests {
     }
 
     @Test(
-        "errors name the place and what was expected",
+        "Errors report the offset and what was expected",
         arguments: [
             ("", 0, "a value"), ("  ", 2, "a value"), ("[1,]", 3, "a value"), ("[1 2]", 3, "',' or ']'"),
             (#"{"a" 1}"#, 5, "':'"), (#"{"a":1 "b":2}"#, 7, "',' or '}'"), (#"{1:2}"#, 1, "a field name"),
@@ -39,7 +39,7 @@ struct JSONTests {
     }
 
     @Test(
-        "a value that is passed over ends where it ends when it is read",
+        "Skipping a value ends at the same offset as reading it",
         arguments: [
             #"{"a":{"b":[1,-2.5e3,"]}"]},"c":"\"}"} ,"#, "[ ] ,", #"["\\",{}],"#, "null,", #""a\"b","#, "12,", "{},",
         ])
@@ -51,21 +51,21 @@ struct JSONTests {
     }
 
     @Test(
-        "what cannot be passed over is refused",
+        "Skipping a malformed value throws",
         arguments: ["", "{", "[1", "[1 2]", #"{"a" 1}"#, "{1:2}", #""a"#, #""a\"#, "x", #"{"a":}"#, "[}"])
     func skippingErrors(text: String) {
         var skipper = JSONReader(Array(text.utf8))
         #expect(throws: JSONError.self) { try skipper.skipValue() }
     }
 
-    @Test("a byte order mark is skipped where editors write the text")
+    @Test("A byte order mark is skipped on request")
     func byteOrderMark() throws {
         var reader = JSONReader(Array("\u{feff}[1]".utf8), ignoresMark: true)
         #expect(try reader.readValue() == .array([.number("1")]))
         #expect(reader.offset == 6)
     }
 
-    @Test("nesting is bounded", arguments: ["[", #"{"a":"#])
+    @Test("Nesting depth is limited", arguments: ["[", #"{"a":"#])
     func depth(opening: String) throws {
         let closing = opening == "[" ? "]" : "}"
         let deep = { (count: Int) in
@@ -79,7 +79,7 @@ struct JSONTests {
         #expect(throws: JSONError.self) { try skipper.skipValue() }
     }
 
-    @Test("members are found as Go finds them")
+    @Test("Field lookup follows Go's matching rules")
     func members() throws {
         let value = try JSONValue.parse(Array(#"{"TTL":1,"ttl":2,"Ttl":null,"x":{"y":true},"n":-5}"#.utf8))
         #expect(value.member("ttl")?.int64Value == 2)
@@ -91,7 +91,7 @@ struct JSONTests {
         #expect(JSONValue.array([.string("a")]).arrayValue?.first?.stringValue == "a")
     }
 
-    @Test("text is written with Go's escapes")
+    @Test("Strings are written with Go's escapes")
     func writing() {
         let value = JSONValue.object([
             ("a<b", .string("\u{0}\u{8}\t\n\u{c}\r\u{1f}\"\\/<>&\u{2028}\u{2029}\u{2027}é🙂\u{7f}")),
@@ -104,7 +104,7 @@ struct JSONTests {
     }
 
     @Test(
-        "compacting takes blanks away and changes nothing else but HTML's characters",
+        "Compacting only removes whitespace and escapes HTML characters",
         arguments: [
             ("{ }", "{}"), (" [ 1 , 2 ] ", "[1,2]"),
             (#"{ "a" : "\u0041 b" , "a" : 1.50e+0 }"#, #"{"a":"\u0041 b","a":1.50e+0}"#),
@@ -114,7 +114,7 @@ struct JSONTests {
         #expect(Self.text(try JSONText.compact(Array(given.utf8))) == expected)
     }
 
-    @Test("any bytes are read or refused, and what is read survives writing", arguments: 0..<40 * SeededRandom.effort)
+    @Test("Random input is parsed or rejected, and parsed values round-trip", arguments: 0..<40 * SeededRandom.effort)
     func fuzz(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let tokens = [

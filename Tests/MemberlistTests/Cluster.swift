@@ -2,9 +2,9 @@ import Memberlist
 import Simulation
 import Testing
 
-/// What tests want to know of a simulated cluster.
+/// Helpers for building and inspecting a simulated cluster.
 enum Cluster {
-    /// A cluster of `count` whose views are full and whose gossip is over.
+    /// Returns a cluster of `count` nodes that all know each other and have finished gossiping.
     static func formed(
         _ count: Int, seed: UInt64, timing: GossipTiming = .lan, dialect: Dialect = .plain,
         unixOffset: (Int) -> Milliseconds? = { _ in nil }
@@ -20,12 +20,12 @@ enum Cluster {
         return network
     }
 
-    /// Whether these nodes see as many peers as they are.
+    /// Returns whether each of these nodes has the expected number of peers.
     static func isFull(_ network: GossipNetwork, _ numbers: some Collection<Int>) -> Bool {
         numbers.allSatisfy { network.core($0).peerCount == numbers.count - 1 }
     }
 
-    /// Whether these nodes see each other alive, and nobody else.
+    /// Returns whether these nodes see each other as alive and have no other peers.
     static func isWell(_ network: GossipNetwork, _ numbers: some Collection<Int>) -> Bool {
         isFull(network, numbers)
             && numbers.allSatisfy { viewer in numbers.allSatisfy { sees(network, viewer, $0) == .alive } }
@@ -35,7 +35,7 @@ enum Cluster {
         network.core(viewer).member(NodeName("n\(other)"))?.state
     }
 
-    /// Who was declared dead.
+    /// Returns the member that a record declares dead, if any.
     static func victim(_ record: GossipNetwork.Record) -> NodeName? {
         if case .failed(let member) = record.notice { member.name } else { nil }
     }

@@ -3,7 +3,7 @@ import RegdnsTestKit
 import Simulation
 import Testing
 
-/// Clusters under random faults, which must be whole again when the faults are over. REGDNS_SEED repeats a run.
+/// Checks that clusters recover once random faults stop. Set REGDNS_SEED to repeat a run.
 @Suite struct ClusterPropertyTests {
     @Test func clustersAreWholeAfterAnyFaults() throws {
         var random = SeededRandom(test: #function)
@@ -18,7 +18,7 @@ import Testing
         }
     }
 
-    /// A cluster, a minute or two of faults, and two minutes of rest.
+    /// Runs a cluster through a minute or two of faults, then two minutes without.
     static func storm(_ seed: UInt64) -> GossipNetwork {
         var random = SeededRandom(seed: seed)
         var network = GossipNetwork(seed: random.next())
@@ -33,7 +33,7 @@ import Testing
             trouble(&network, count, &random)
             network.run(for: Int64(random.below(8_000)))
         }
-        // Rest.
+        // Clear all faults and let the cluster recover.
         network.mend()
         network.faults.lossPercent = 0
         for number in 0..<count {
@@ -81,7 +81,7 @@ import Testing
                 bench.give(Self.event(names, &random))
                 if random.oneIn(3) { bench.run(for: Int64(random.below(2_000))) }
                 if random.oneIn(30) { bench.standStill(for: Int64(random.below(60_000))) }
-                // I9 and I10: the incarnation never falls, and the bounds hold.
+                // The incarnation never decreases, and the limits hold.
                 #expect(bench.core.incarnation >= lastIncarnation, "seed \(random.seed), \(round)")
                 lastIncarnation = bench.core.incarnation
                 #expect(bench.core.members.count <= 5, "seed \(random.seed), \(round)")
@@ -92,7 +92,7 @@ import Testing
         }
     }
 
-    /// An event that an adversary, or a confused driver, may bring.
+    /// Returns a random event, such as a hostile peer or a buggy driver might produce.
     private static func event(_ names: [NodeName], _ random: inout SeededRandom) -> CoreEvent {
         let name = names[random.below(names.count)]
         let incarnation = [0, 1, 2, 3, 1_000, .max - 1, .max][random.below(7)] as UInt32

@@ -3,17 +3,17 @@ import RegdnsTestKit
 import Simulation
 import Testing
 
-/// Whole clusters in virtual time, held against the figures that are aimed at. All seeds are fixed.
+/// Simulates whole clusters in virtual time and checks them against the performance targets. All seeds are fixed.
 @Suite struct ClusterTests {
     // MARK: Forming
 
-    @Test("Everybody sees everybody", arguments: [3, 5, 16, 64])
+    @Test("Every node sees every other node", arguments: [3, 5, 16, 64])
     func forming(count: Int) throws {
         let network = try Cluster.formed(count, seed: 1)
         #expect(network.nodes.allSatisfy { $0.unreadable == 0 && $0.unsendable == 0 && $0.largestPacket <= 1_400 })
     }
 
-    @Test("Views are full three seconds after 64 nodes joined at once", arguments: [1, 2] as [UInt64])
+    @Test("All nodes know each other within three seconds of a 64-node mass join", arguments: [1, 2] as [UInt64])
     func massJoin(seed: UInt64) throws {
         var network = GossipNetwork(seed: seed)
         var random = SeededRandom(seed: seed)
@@ -26,7 +26,7 @@ import Testing
         #expect(try #require(time) <= 3_000)
     }
 
-    @Test("Sealed, labelled, in serf's dialect", arguments: [Dialect.plain, .serf])
+    @Test("A cluster forms with encryption and a label in both dialects", arguments: [Dialect.plain, .serf])
     func sealed(dialect: Dialect) throws {
         var network = GossipNetwork(seed: 4)
         let key = try #require(GossipKey(octets: [UInt8](repeating: 3, count: 32)))
@@ -44,7 +44,7 @@ import Testing
         #expect(network.nodes.allSatisfy { $0.unreadable == 0 && $0.largestPacket <= 1_400 })
     }
 
-    @Test("Two dialects do not mix, and say so")
+    @Test("Nodes with different dialects reject each other's state and report it")
     func mixedDialects() {
         var network = GossipNetwork(seed: 4)
         network.add(count: 2)
@@ -57,7 +57,7 @@ import Testing
         #expect(network.core(2).peerCount == 0)
     }
 
-    @Test("New metadata reaches all: mostly within half a second, always within four", arguments: [16, 64])
+    @Test("New metadata reaches all nodes in about half a second, and always within four", arguments: [16, 64])
     func metadata(count: Int) throws {
         var network = try Cluster.formed(count, seed: 9)
         var times: [Milliseconds] = []
@@ -74,19 +74,19 @@ import Testing
         #expect(times[15] <= 600 && times[29] <= 4_000, "\(times)")
     }
 
-    @Test("Idle members talk as little as memberlist does")
+    @Test("An idle cluster sends no more traffic than memberlist")
     func idle() throws {
         var network = try Cluster.formed(32, seed: 2)
         let before = (network.packets, network.packetBytes)
         network.run(for: 60_000)
-        // One probe sent and one answered a second; without seals.
+        // Each node sends one ping and one ack per second, unencrypted.
         #expect(network.packets - before.0 <= 32 * 60 * 21 / 10)
         #expect(network.packetBytes - before.1 <= 32 * 60 * 137)
     }
 
-    // MARK: Deaths
+    // MARK: Failures
 
-    /// How long it took until all survivors saw the last node of `count` dead or gone.
+    /// Kills the last of `count` nodes and returns how long all survivors take to notice.
     static func kill(
         _ count: Int, _ timing: GossipTiming, seed: UInt64, loss: Int = 0,
         unixOffset: (Int) -> Milliseconds? = { _ in nil }
@@ -104,7 +104,7 @@ import Testing
     }
 
     @Test(
-        "A kill is seen by all in time",
+        "All nodes detect a killed node within the expected time",
         arguments: [
             (5, .lan, 12, 5_500...6_700, 8_000), (3, .lan, 6, 5_000...6_700, 8_000),
             (16, .lan, 4, 6_000...8_400, 11_000),
@@ -120,16 +120,17 @@ import Testing
             times.allSatisfy { (GossipFormulas.suspicionMin(timing, nodes: count)...most).contains($0) }, "\(times)")
     }
 
-    /// The bound: two turns until somebody probes it, one for the probe, the shortest suspicion, and the gossip of it.
+    /// The limit is two rounds until the node is probed, one for the probe, the minimum suspicion timeout and the
+    /// gossip delay.
     @Test(
-        "Nodes with one clock share out whom they probe, so that no kill is seen late",
+        "With synchronised clocks, probes are spread evenly so that no failure is detected late",
         arguments: [(5, 20, 7_500), (16, 6, 8_500), (64, 2, 10_800)] as [(Int, UInt64, Milliseconds)])
     func killsByTurns(count: Int, seeds: UInt64, most: Milliseconds) throws {
         let times = try (1...seeds).map { try Self.kill(count, .lan, seed: $0, unixOffset: { _ in 1_000_000 }) }
         #expect(times.allSatisfy { $0 <= most }, "\(times.sorted())")
     }
 
-    @Test("A kill does not make those who see it doubt themselves: nacks come before the probe ends")
+    @Test("Nacks arrive before the probe ends, so a failure does not lower the survivors' health")
     func nacksInTime() throws {
         var network = try Cluster.formed(5, seed: 6)
         network.kill(4)
@@ -140,8 +141,9 @@ import Testing
         #expect((0..<4).allSatisfy { network.core($0).health == 0 })
     }
 
-    /// Most gossip goes to the unreachable then. Who misses what the other two say waits for the longest suspicion.
-    @Test("Half of six gone at once: seen by the rest in time", arguments: [nil, 0] as [Milliseconds?])
+    /// Most gossip then goes to unreachable nodes. A node that misses the other two confirmations waits for the maximum
+    /// suspicion timeout.
+    @Test("When three of six nodes become unreachable, the rest detect it in time", arguments: [nil, 0] as [Milliseconds?])
     func halves(unixOffset: Milliseconds?) throws {
         let times = try (1...8 as ClosedRange<UInt64>).map { seed in
             var network = try Cluster.formed(6, seed: seed, unixOffset: { _ in unixOffset })
@@ -152,7 +154,7 @@ import Testing
         #expect(times.sorted()[4] <= 13_000 && times.allSatisfy { $0 <= 27_000 }, "\(times.sorted())")
     }
 
-    @Test("With clocks that differ they probe as by lot")
+    @Test("With unsynchronised clocks, detection is no slower than with random probing")
     func killsByWrongClocks() throws {
         let times = try (1...12 as ClosedRange<UInt64>).map { seed in
             try Self.kill(5, .lan, seed: seed, unixOffset: { Milliseconds($0 * $0) * 7_777 })
@@ -160,23 +162,23 @@ import Testing
         #expect(times.allSatisfy { $0 <= 10_000 }, "\(times.sorted())")
     }
 
-    @Test("A kill is seen under loss, too", arguments: [10, 30])
+    @Test("A failure is detected under packet loss", arguments: [10, 30])
     func killUnderLoss(loss: Int) throws {
         #expect(try Self.kill(16, .lan, seed: 3, loss: loss) <= 12_000)
     }
 
-    @Test("Nobody dies of 10 % loss, hardly anybody of 30 %", arguments: [10, 30])
+    @Test("No node is declared dead at 10 % packet loss, and almost none at 30 %", arguments: [10, 30])
     func loss(percent: Int) throws {
         var network = try Cluster.formed(32, seed: 3)
         network.faults.lossPercent = percent
         network.faults.duplicatePercent = 10
         network.run(for: 90_000)
-        // memberlist: no notice at 10 %, two at 30 %.
+        // memberlist reports no failures at 10 % and two at 30 %.
         #expect(network.records.count { Cluster.victim($0) != nil } <= (percent == 10 ? 0 : 2))
         if percent == 10 { #expect((0..<32).allSatisfy { network.core($0).health <= 1 }) }
     }
 
-    @Test("Who cannot be reached by one other member is alive")
+    @Test("A node that only one peer cannot reach stays alive")
     func oneWay() throws {
         var network = try Cluster.formed(5, seed: 3)
         network.cut(from: [0], to: [1])
@@ -185,7 +187,7 @@ import Testing
         #expect(network.core(0).counters.failedProbes == 0, "helpers reach it")
     }
 
-    @Test("Who hears nothing is dead for the others, and back soon after it hears again", arguments: [true, false])
+    @Test("A node cut off in one direction is declared dead and recovers soon after the network heals", arguments: [true, false])
     func deaf(hearsNothing: Bool) throws {
         var network = try Cluster.formed(5, seed: 3)
         let others = [0, 1, 2, 3]
@@ -200,7 +202,7 @@ import Testing
 
     // MARK: Pauses
 
-    @Test("Three seconds of standing still are refuted", arguments: [1, 2, 3, 4, 5, 6] as [UInt64])
+    @Test("A node refutes the suspicion after a three-second stall", arguments: [1, 2, 3, 4, 5, 6] as [UInt64])
     func shortPause(seed: UInt64) throws {
         var network = try Cluster.formed(5, seed: seed)
         network.pause(2)
@@ -212,7 +214,7 @@ import Testing
         #expect(Cluster.isWell(network, 0..<5))
     }
 
-    @Test("Who stood still for long comes back and accuses nobody", arguments: [10_000, 40_000] as [Milliseconds])
+    @Test("A node recovers from a long stall without declaring others dead", arguments: [10_000, 40_000] as [Milliseconds])
     func longPause(time: Milliseconds) throws {
         var network = try Cluster.formed(5, seed: 3)
         network.pause(2)
@@ -223,9 +225,9 @@ import Testing
         #expect(network.records.allSatisfy { Cluster.victim($0) ?? "n2" == "n2" })
     }
 
-    // MARK: Coming and going
+    // MARK: Joining and leaving
 
-    @Test("A leave is seen as left by all", arguments: [Dialect.plain, .serf])
+    @Test("All nodes see a graceful leave as left", arguments: [Dialect.plain, .serf])
     func leave(dialect: Dialect) throws {
         var network = try Cluster.formed(8, seed: 2, dialect: dialect)
         network.give(.leave, to: 3)
@@ -242,7 +244,7 @@ import Testing
     }
 
     @Test(
-        "A restarted process is alive again though it remembers nothing",
+        "A node that restarts without state becomes alive again",
         arguments: [500, 20_000, 120_000] as [Milliseconds])
     func restart(after time: Milliseconds) throws {
         var network = try Cluster.formed(5, seed: 2)
@@ -255,7 +257,7 @@ import Testing
         }
     }
 
-    @Test("A second node of one name is refused")
+    @Test("A second node with the same name is rejected")
     func sameName() throws {
         var network = try Cluster.formed(3, seed: 2)
         network.add(CoreSettings(name: "n1", address: GossipNetwork.address(77)))
@@ -270,7 +272,7 @@ import Testing
     }
 
     @Test(
-        "Splits heal, also those longer than the dead are remembered",
+        "Partitions heal even if they last longer than dead nodes are remembered",
         arguments: [(6, 20_000), (6, 60_000), (6, 90_000), (6, 300_000), (32, 120_000)] as [(Int, Milliseconds)])
     func splits(count: Int, time: Milliseconds) throws {
         for seed in 1...(count > 10 ? 1 : 3) as ClosedRange<UInt64> {
@@ -287,9 +289,9 @@ import Testing
         }
     }
 
-    // MARK: Repeating
+    // MARK: Determinism
 
-    @Test("One seed, one trace")
+    @Test("The same seed gives the same trace")
     func deterministic() throws {
         func run(_ seed: UInt64) throws -> (UInt64, [String]) {
             var network = try Cluster.formed(8, seed: seed)

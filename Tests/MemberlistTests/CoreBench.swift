@@ -1,7 +1,7 @@
 import Memberlist
 import RegdnsTestKit
 
-/// One core that a test talks to, with a clock that the test moves.
+/// A single `MembershipCore` with a manual clock.
 struct CoreBench {
     static let sender = GossipAddress(10, 0, 0, 250, port: 7_946)
 
@@ -10,7 +10,7 @@ struct CoreBench {
     private var random: SeededRandom
     private var wake: Milliseconds?
 
-    /// A started core called "me"; the effects of its start are forgotten.
+    /// Creates and starts a core named "me", discarding the effects of the start.
     init(
         timing: GossipTiming = .lan, dialect: Dialect = .plain, seed: UInt64 = 1,
         _ change: (inout CoreSettings) -> Void = { _ in }
@@ -24,7 +24,7 @@ struct CoreBench {
         _ = give(.start)
     }
 
-    /// An address for every name.
+    /// Derives an address from a name.
     static func address(_ name: NodeName) -> GossipAddress {
         let sum = name.octets.reduce(0) { ($0 &* 31 &+ Int($1)) & 0xffff }
         return GossipAddress(10, 1, UInt8(sum >> 8), UInt8(sum & 0xff), port: 7_946)
@@ -67,9 +67,9 @@ struct CoreBench {
         for name in names { hear(.alive(Self.alive(name, 1))) }
     }
 
-    /// Lets time pass, waking the core as it wishes.
+    /// Advances the clock, firing the core's timers.
     ///
-    /// - Returns: all effects of that time.
+    /// - Returns: All resulting effects.
     @discardableResult
     mutating func run(until end: Milliseconds) -> [CoreEffect] {
         var effects: [CoreEffect] = []
@@ -85,10 +85,10 @@ struct CoreBench {
     @discardableResult
     mutating func run(for time: Milliseconds) -> [CoreEffect] { run(until: now + time) }
 
-    /// Lets time pass without waking the core, as when the process stands still.
+    /// Advances the clock without firing timers, like a process stall.
     mutating func standStill(for time: Milliseconds) { now += time }
 
-    /// Runs until an effect comes that the test looks for, at most so long.
+    /// Runs until `find` matches an effect, for at most `time`.
     mutating func run<Found>(atMost time: Milliseconds, until find: (CoreEffect) -> Found?) -> Found? {
         let end = now + time
         while let next = wake, next <= end {
@@ -99,7 +99,7 @@ struct CoreBench {
         return nil
     }
 
-    /// Answers every probe in time, for so long.
+    /// Runs for `time`, acking every probe immediately.
     mutating func runAnsweringProbes(for time: Milliseconds) {
         let end = now + time
         while let next = wake, next <= end {
@@ -143,6 +143,6 @@ extension CoreBench {
     func state(_ name: NodeName) -> NodeState? { core.member(name)?.state }
     func incarnation(_ name: NodeName) -> UInt32? { core.member(name)?.incarnation }
 
-    /// What is gossiped within one second.
+    /// Runs for one second and returns the messages sent.
     mutating func gossip() -> [Message] { run(for: 1_000).messages }
 }

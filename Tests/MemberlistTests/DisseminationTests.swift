@@ -3,7 +3,7 @@ import Testing
 
 @testable import Memberlist
 
-/// The order of what waits to be gossiped, its copies, its bounds, and what packets hold.
+/// Tests the broadcast queue, the member table and packet assembly.
 @Suite struct DisseminationTests {
     static func take(_ queue: inout BroadcastQueue, room: Int = 1_000, limit: Int = 10, count: Int = 127) -> [[UInt8]] {
         var room = room
@@ -12,7 +12,7 @@ import Testing
 
     // MARK: The queue
 
-    @Test("Fewest transmissions first, then the longest, then the newest")
+    @Test("Messages are ordered by fewest transmissions, then longest, then newest")
     func order() {
         var queue = BroadcastQueue(maxBytes: 1_000)
         queue.insert([1, 1, 1], about: nil)
@@ -23,7 +23,7 @@ import Testing
         #expect(Self.take(&queue) == [[3, 3, 3], [4, 4], [2, 2], [1, 1, 1]])
     }
 
-    @Test("A message that does not fit lets shorter ones by")
+    @Test("A message that does not fit does not block shorter ones")
     func room() {
         var queue = BroadcastQueue(maxBytes: 1_000)
         queue.insert([UInt8](repeating: 1, count: 50), about: nil)
@@ -34,7 +34,7 @@ import Testing
         #expect(Self.take(&queue, count: 1) == [[UInt8](repeating: 1, count: 50)])
     }
 
-    @Test("A newer message about the same node takes the place of the older", arguments: [true, false])
+    @Test("A newer message about a node replaces the older one", arguments: [true, false])
     func replaces(wasSent: Bool) {
         var queue = BroadcastQueue(maxBytes: 1_000)
         queue.insert([1, 1], about: "a")
@@ -45,7 +45,7 @@ import Testing
         #expect(Self.take(&queue).first == [2, 2, 2])
     }
 
-    @Test("Each message is sent as often as it should be", arguments: [1, 4, 8])
+    @Test("Each message is sent up to the transmit limit", arguments: [1, 4, 8])
     func copies(limit: Int) {
         var queue = BroadcastQueue(maxBytes: 1_000)
         queue.insert([1, 1], about: "a")
@@ -56,7 +56,7 @@ import Testing
         #expect(!queue.contains("a") && queue.bytes == 0)
     }
 
-    @Test("At the bound those sent most often go")
+    @Test("A full queue evicts the most often transmitted messages")
     func bound() {
         var queue = BroadcastQueue(maxBytes: 10)
         queue.insert([1, 1, 1, 1], about: "a")
@@ -69,7 +69,7 @@ import Testing
         #expect(queue.dropped == 2 && queue.count == 2)
     }
 
-    @Test("The queue keeps its sums, whatever is done to it")
+    @Test("The queue's accounting stays consistent under random operations")
     func sums() {
         var random = SeededRandom(test: #function)
         var queue = BroadcastQueue(maxBytes: 2_000)
@@ -92,9 +92,9 @@ import Testing
         }
     }
 
-    // MARK: The members
+    // MARK: The member table
 
-    @Test("A round of probing has everybody once, whoever comes and goes")
+    @Test("The member table stays consistent under random inserts and removals")
     func table() {
         var random = SeededRandom(test: #function)
         var table = MemberTable()
@@ -121,14 +121,14 @@ import Testing
 
     // MARK: Packets
 
-    /// The octets of a packet as it goes out.
+    /// Returns the size of a packet on the wire.
     static func size(_ packet: OutgoingPacket, overhead: Int = 0) throws -> Int {
         var random = SeededRandom(seed: 1)
         let codec = PacketCodec(compresses: false)
         return try codec.encode(packet.messages, checksum: packet.hasChecksum, random: &random).count + overhead
     }
 
-    @Test("Packets are filled up, never beyond their size", arguments: [0, 29, 100])
+    @Test("Packets are filled but never exceed the size limit", arguments: [0, 29, 100])
     func sizes(overhead: Int) throws {
         var bench = CoreBench { $0.packetOverhead = overhead }
         for number in 0..<150 {
@@ -140,14 +140,14 @@ import Testing
         let sizes = try packets.map { try Self.size($0, overhead: overhead) }
         #expect((sizes.max() ?? 0) <= 1_400 && (sizes.max() ?? 0) > 1_300)
         for (packet, size) in zip(packets, sizes) {
-            // A single message needs no compound around it.
+            // A single message needs no compound wrapper.
             let saved = packet.messages.count == 1 ? Compound.overhead + Compound.partOverhead : 0
             #expect(packet.room == 1_400 - size - saved)
             #expect(packet.messages.count <= Compound.maxPartsWritten)
         }
     }
 
-    @Test("Many small messages stay below 128 parts")
+    @Test("A packet of many small messages has fewer than 128 parts")
     func parts() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -156,7 +156,7 @@ import Testing
         #expect(packets.map(\.messages.count).max() == Compound.maxPartsWritten)
     }
 
-    @Test("The protocol's own messages go before the application's")
+    @Test("Protocol messages are sent before application messages")
     func ownFirst() throws {
         var bench = CoreBench()
         bench.give(.broadcast([UInt8](repeating: 1, count: 600)))
@@ -166,7 +166,7 @@ import Testing
         #expect(kinds == ["own", "own", "user"])
     }
 
-    @Test("What fits no packet is refused, what just fits goes out")
+    @Test("A message one byte too large is rejected, and one that just fits is sent")
     func tooLong() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -181,7 +181,7 @@ import Testing
         #expect(bench.core.queues.userMessages == 0)
     }
 
-    @Test("Checksums where the receiver's record is at hand and says that it understands them")
+    @Test("A checksum is added only for known members that support it")
     func checksums() {
         var bench = CoreBench()
         bench.hear(.alive(CoreBench.alive("new", 1)))
@@ -195,7 +195,7 @@ import Testing
         #expect(bench.give(.send([1, 2], to: "me")).packets.isEmpty)
     }
 
-    @Test("Gossip rides on acks")
+    @Test("Gossip is piggybacked on acks")
     func piggyback() {
         var bench = CoreBench()
         bench.know("a")
@@ -203,7 +203,7 @@ import Testing
         #expect(packet?.decoded.count == 3 && packet?.decoded.first == .ack(Ack(sequence: 1)))
     }
 
-    @Test("Gossip reaches the alive, the suspect and the recently dead, never who left")
+    @Test("Gossip goes to alive, suspect and recently dead members, but not to those that left")
     func targets() {
         var bench = CoreBench()
         bench.know("alive", "suspect", "dead", "left")
@@ -218,7 +218,7 @@ import Testing
         #expect(!receivers().contains("dead"))
     }
 
-    @Test("The dead and those who left are forgotten when the list is walked", arguments: ["me", "x"] as [NodeName])
+    @Test("Dead and left members are forgotten after a pass over the probe list", arguments: ["me", "x"] as [NodeName])
     func reaping(from: NodeName) {
         var bench = CoreBench()
         bench.know("a", "b", "c")
@@ -227,19 +227,19 @@ import Testing
         #expect(bench.core.member("a") != nil)
         bench.runAnsweringProbes(for: 6_000)
         #expect(bench.core.member("a") == nil)
-        // It is unknown now, so any incarnation will do.
+        // The member is unknown now, so any incarnation is accepted.
         bench.hear(.alive(CoreBench.alive("a", 1)))
         #expect(bench.state("a") == .alive)
     }
 
-    @Test("The table is bounded")
+    @Test("The number of members is limited")
     func members() {
         var bench = CoreBench { $0.limits.members = 4 }
         bench.know("a", "b", "c", "d", "e")
         #expect(bench.core.members.count == 4 && bench.core.counters.membersBeyondLimit == 2)
     }
 
-    @Test("Dials and seeds are bounded")
+    @Test("The numbers of dials and seeds are limited")
     func dials() {
         var bench = CoreBench {
             $0.limits.dials = 3
@@ -251,7 +251,7 @@ import Testing
         #expect(bench.core.candidates.seeds.count == 5 && bench.core.counters.seedsBeyondLimit == 3)
     }
 
-    @Test("Known peers are bounded: the last ones heard of stay")
+    @Test("The candidate list retains the most recently seen peers")
     func candidates() {
         var bench = CoreBench { $0.limits.candidates = 3 }
         bench.know("a", "b", "c", "d")
@@ -262,7 +262,7 @@ import Testing
         #expect(bench.core.candidates.peers.map(\.name) == ["d", "b"])
     }
 
-    @Test("The greatest number of peers is that of the last hour")
+    @Test("The peer peak covers the last hour")
     func peak() {
         var peak = PeerPeak()
         peak.note(5, now: 0)

@@ -2,7 +2,7 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// Inputs that end old peers or were made to end them; each must leave us with an error or with the good part.
+/// Malformed packets, including those that crash old peers. Each must yield an error or only its valid parts.
 @Suite struct HostileInputTests {
     static let codec = PacketCodec()
     static let clearPing: [UInt8] = Message.ping(Ping(sequence: 1, node: "b")).encoded
@@ -29,7 +29,7 @@ import Testing
         PacketCase("label of others", [0xf4, 1, 0x61, 0x00], .wrongLabel),
     ]
 
-    @Test("Whole packets are refused", arguments: broken)
+    @Test("A packet with an invalid label or checksum is rejected", arguments: broken)
     func refused(example: PacketCase) {
         #expect(throws: example.error) { try Self.codec.decode(example.bytes) }
     }
@@ -82,21 +82,21 @@ import Testing
         (0..<depth).reduce(clearPing) { inner, _ in (try? Compound.encode([inner])) ?? [] }
     }
 
-    @Test("Messages are dropped", arguments: dropped)
+    @Test("An invalid message is dropped and reported", arguments: dropped)
     func droppedMessage(example: PacketCase) throws {
         let contents = try Self.codec.decode(example.bytes)
         #expect(contents.messages.isEmpty)
         #expect(contents.problems == [example.error])
     }
 
-    @Test("Neighbours of a bad part are kept", arguments: dropped)
+    @Test("The valid parts next to an invalid one are retained", arguments: dropped)
     func neighbours(example: PacketCase) throws {
         let packet = try Compound.encode([Self.clearPing, example.bytes, Self.clearPing])
         let contents = try Self.codec.decode(packet)
         #expect(contents.messages.count == 2 && contents.problems.count == 1)
     }
 
-    @Test("Parts before a cut are kept", arguments: [1, 127, 128, 255])
+    @Test("A truncated compound message retains its complete parts", arguments: [1, 127, 128, 255])
     func lostParts(count: Int) throws {
         let part: [UInt8] = [0x0b, 0x80]
         let announced = [0x07, UInt8(count)] + [UInt8](repeating: 0, count: 0)
@@ -111,20 +111,20 @@ import Testing
         }
     }
 
-    @Test("Nesting as deep as it is taken")
+    @Test("Wrappers can be nested up to the limit")
     func deepest() throws {
         #expect(try Self.codec.decode(Self.nested(PacketCodec.maxDepth)).messages.count == 1)
         #expect(try Self.codec.decode(Self.nested(PacketCodec.maxDepth + 1)).messages.isEmpty)
     }
 
-    @Test("Compression inside of compression shares one limit")
+    @Test("All compressed parts of a packet share one size limit")
     func sharedLimit() throws {
         let half = Compression.encode([8] + [UInt8](repeating: 0, count: 40_000))
         let contents = try Self.codec.decode(try Compound.encode([half, half]))
         #expect(contents.messages.count == 1 && contents.problems.count == 1)
     }
 
-    @Test("More messages than taken")
+    @Test("Messages beyond the per-packet limit are dropped")
     func manyMessages() throws {
         let inner = [UInt8]([0x07, 255]) + [UInt8](repeating: 0, count: 510)
         let nack: [UInt8] = [0x0b, 0x80]
@@ -133,14 +133,14 @@ import Testing
         let contents = try Self.codec.decode(try Compound.encode([full, full, full, full, full]))
         #expect(contents.messages.count == PacketCodec.maxMessages)
         #expect(contents.problems.last == .tooMuch(.messages, limit: PacketCodec.maxMessages))
-        // Parts without a single octet are no messages.
+        // Empty parts are errors, and count towards the limit.
         let empty = try Self.codec.decode(try Compound.encode([inner, inner, inner, inner, inner]))
         #expect(empty.messages.isEmpty && empty.problems.count == PacketCodec.maxMessages + 1)
     }
 
     // MARK: Versions
 
-    @Test("Lists of versions that are not six long are none", arguments: [0, 1, 3, 5, 7])
+    @Test("A version list that is not six bytes long decodes as nil", arguments: [0, 1, 3, 5, 7])
     func versions(count: Int) throws {
         let alive = Message.alive(
             Alive(incarnation: 1, node: "c", address: [127, 0, 0, 1], port: 1, meta: nil, versions: .plain))
@@ -163,7 +163,7 @@ import Testing
         init(_ name: String, _ bytes: [UInt8]) { (testDescription, self.bytes) = (name, bytes) }
     }
 
-    /// An alive of "c" with other spellings.
+    /// Builds an alive message for "c" with alternative encodings of its fields.
     static func alive(
         node: [UInt8] = [0xa1, 0x63], versions: [UInt8] = [0xa6, 1, 5, 2, 0, 0, 0], port: [UInt8] = [0xcd, 0x1f, 0x0a],
         address: [UInt8] = [0xa4, 127, 0, 0, 1], more: [UInt8] = [], count: UInt8 = 6
@@ -193,7 +193,7 @@ import Testing
                 count: 7)),
     ]
 
-    @Test("Other spellings of one message", arguments: spellings)
+    @Test("Alternative msgpack encodings decode to the same message", arguments: spellings)
     func tolerated(spelling: Spelling) throws {
         let contents = try Self.codec.decode(spelling.bytes)
         guard case .alive(let alive) = try #require(contents.messages.first) else {

@@ -2,7 +2,7 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// Streams that lie about their lengths, and keys and labels that do not fit.
+/// Tests streams with invalid lengths, and mismatched keys and labels.
 @Suite struct HostileStreamTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let testDescription: String
@@ -13,7 +13,7 @@ import Testing
         }
     }
 
-    /// The head of a push/pull with numbers of any form.
+    /// Builds a push/pull header from already encoded numbers.
     static func header(nodes: [UInt8], userState: [UInt8]) -> [UInt8] {
         [6, 0x83, 0xa4] + Array("Join".utf8) + [0xc2, 0xa5] + Array("Nodes".utf8) + nodes + [0xac]
             + Array("UserStateLen".utf8) + userState
@@ -63,7 +63,7 @@ import Testing
         }
     }
 
-    @Test("An announced length costs nothing before its octets come")
+    @Test("A declared length allocates nothing until its bytes arrive")
     func announced() throws {
         var decoder = StreamDecoder(side: .dialler)
         let bytes = Self.header(nodes: [0xcd, 0xff, 0xff], userState: [0xce, 0, 0xff, 0xff, 0xff])
@@ -71,7 +71,7 @@ import Testing
         #expect(decoder.buffered == bytes.count)
     }
 
-    @Test("A stream's bomb ends at its limit")
+    @Test("A decompression bomb stops at the limit")
     func bomb() throws {
         let bytes = Compression.encode([UInt8](repeating: 0, count: 1_000_001))
         #expect(bytes.count < 4_000 && StreamLimits().plainBytes == 40 << 20)
@@ -81,7 +81,7 @@ import Testing
         #expect(throws: GossipWireError.tooMuch(.plainBytes, limit: 1_000_000)) { try decoder.append(bytes) }
     }
 
-    @Test("More octets than a message may have")
+    @Test("A message above the size limit is rejected")
     func tooLong() throws {
         var limits = StreamLimits()
         limits.streamBytes = 100
@@ -108,7 +108,7 @@ import Testing
                 keys: KeyRing(keys), label: Array(label.utf8), verifiesIncoming: verifies, sealsOutgoing: seals))
     }
 
-    @Test("Every key of the ring opens, others do not", arguments: keys.indices)
+    @Test("Only keys in the ring decrypt a packet", arguments: keys.indices)
     func ring(index: Int) throws {
         var random = SeededRandom(seed: 3)
         let sealed = try PacketCodec(security: security([Self.keys[index]])).encode(
@@ -118,7 +118,7 @@ import Testing
         #expect(throws: GossipWireError.noKeyOpens) { try PacketCodec(security: security(others)).decode(sealed) }
     }
 
-    @Test("The three steps that turn encryption on")
+    @Test("Encryption can be rolled out in three compatible steps")
     func turningOn() throws {
         var random = SeededRandom(seed: 3)
         let off = try security([])
@@ -140,13 +140,13 @@ import Testing
         }
     }
 
-    @Test("A plain stream at a node that wants sealed ones")
+    @Test("A plaintext stream is rejected when encryption is required")
     func plainRefused() throws {
         var decoder = StreamDecoder(side: .dialler, security: try security(Self.keys))
         #expect(throws: GossipWireError.plainRefused) { try decoder.append([6]) }
     }
 
-    @Test("Seals that are none")
+    @Test("Malformed encrypted messages are rejected")
     func seals() throws {
         let codec = PacketCodec(security: try security(Self.keys))
         #expect(throws: GossipWireError.unknownSealVersion(2)) {
@@ -163,13 +163,13 @@ import Testing
     }
 
     @Test(
-        "Padding that is none",
+        "PKCS7 padding is validated",
         arguments: [(0, false), (1, true), (2, true), (16, true), (17, false), (200, false)] as [(UInt8, Bool)])
     func padding(last: UInt8, isPadding: Bool) throws {
         var random = SeededRandom(seed: 3)
         let text = [UInt8](repeating: 1, count: 250) + [last]
         var sealed = try Sealing.seal(text, key: Self.keys[0], version: .plain, data: [], random: &random)
-        // Nothing authenticates the version.
+        // The version byte is not authenticated.
         sealed[0] = Sealing.Version.padded.rawValue
         if isPadding {
             let opened = try Sealing.open(sealed[...], keys: KeyRing(Self.keys), data: [])
@@ -181,7 +181,7 @@ import Testing
         }
     }
 
-    @Test("Many pieces of a large view cost no more than their octets")
+    @Test("A large push/pull decodes efficiently from many small chunks")
     func manyPieces() throws {
         var random = SeededRandom(seed: 1)
         let node = CoreBench.node("n", 1)
@@ -195,7 +195,7 @@ import Testing
         #expect(message == view)
     }
 
-    @Test("Every bit of a sealed packet counts")
+    @Test("Changing any byte of an encrypted packet makes it invalid")
     func tampered() throws {
         var random = SeededRandom(seed: 5)
         let codec = PacketCodec(security: try security([Self.keys[0]], label: "lab"))
@@ -207,7 +207,7 @@ import Testing
         }
     }
 
-    @Test("Labels")
+    @Test("A packet with a different label is rejected")
     func labels() throws {
         var random = SeededRandom(seed: 5)
         let ping = HostileInputTests.clearPing
@@ -227,7 +227,7 @@ import Testing
         #expect(try PacketCodec(security: security(Self.keys, label: "a")).security.packetOverhead == 3 + 29)
     }
 
-    @Test("The key ring")
+    @Test("The key ring enforces the rotation order and its size limit")
     func keyRing() throws {
         var ring = KeyRing([Self.keys[0]])
         #expect(throws: KeyRingError.isPrimary) { try ring.remove(Self.keys[0]) }

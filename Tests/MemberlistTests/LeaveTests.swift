@@ -2,7 +2,7 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// Going on purpose, and serf's dialect.
+/// Tests graceful leaves and the serf dialect.
 @Suite struct LeaveTests {
     static let ownDeath = Message.dead(Accusation(incarnation: 1, node: "me", from: "me"))
 
@@ -21,13 +21,13 @@ import Testing
         #expect(bench.give(.leave).isEmpty)
     }
 
-    @Test("Nobody is there: done at once")
+    @Test("A node without peers leaves immediately")
     func aloneLeave() {
         var bench = CoreBench()
         #expect(bench.give(.leave).notices == [.leaveDone])
     }
 
-    @Test("Nobody hears it: done in the end")
+    @Test("A leave that cannot be gossiped completes at the timeout")
     func timeout() {
         var bench = CoreBench { $0.packetBytes = 10 }
         bench.know("a")
@@ -36,7 +36,7 @@ import Testing
         #expect(bench.run(for: 200).notices == [.leaveDone])
     }
 
-    @Test("Who leaves objects to nothing, probes nobody, and answers still")
+    @Test("A node that left neither refutes nor probes, but still acks pings")
     func afterLeave() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test(
-        "Who comes back is alive above the incarnation that left, knows nobody, and is sought by nobody's word of old")
+        "A node that comes back has a higher incarnation, knows no peers and ignores its old leave")
     func comeBack() throws {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -66,7 +66,7 @@ import Testing
         #expect(notices == [.joined(own)])
         #expect(bench.core.members == [own], "what it knew is as old as its leave")
         #expect(bench.give(.comeBack(meta: [9])).isEmpty)
-        // Late copies of its leave.
+        // A delayed copy of its own leave message.
         #expect(bench.hear(Self.ownDeath).notices.isEmpty)
         #expect(bench.state("me") == .alive)
 
@@ -91,12 +91,12 @@ import Testing
         let probes = bench.core.counters.probes
         bench.run(for: 5_000)
         #expect(bench.core.counters.probes > probes)
-        // And it can go once more.
+        // It can leave again.
         bench.give(.leave)
         #expect(bench.run(for: 10_000).notices.contains(.leaveDone))
     }
 
-    @Test("Who came back calls nobody by itself while it is being joined, and lost peers later")
+    @Test("A node that comes back waits 30 s before it redials lost peers")
     func comeBackAlone() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -107,7 +107,7 @@ import Testing
         #expect(!bench.run(for: 2_000).pushPulls.isEmpty)
     }
 
-    @Test("Who withdraws says nothing, and can come back")
+    @Test("A node that withdraws sends nothing and can come back")
     func withdraw() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -119,7 +119,7 @@ import Testing
         #expect(bench.state("me") == .alive && bench.core.incarnation == 2)
     }
 
-    @Test("A member that left and is back is alive at the others")
+    @Test("Peers accept a member that left and returns with a higher incarnation")
     func backAtOthers() throws {
         var bench = CoreBench()
         bench.know("a")
@@ -130,7 +130,7 @@ import Testing
         #expect(bench.state("a") == .alive)
     }
 
-    @Test("Others see a leave as left, at any of their states")
+    @Test("A suspect that leaves is recorded as left")
     func others() throws {
         var bench = CoreBench()
         bench.know("a")
@@ -160,7 +160,7 @@ import Testing
         effects.messages.compactMap { if case .user(let bytes) = $0 { bytes } else { nil } }
     }
 
-    @Test("serf's versions are announced")
+    @Test("The serf dialect advertises serf's versions")
     func versions() {
         var bench = CoreBench(dialect: .serf)
         bench.hear(.alive(CoreBench.alive("a", 1, versions: .serf)))
@@ -170,7 +170,7 @@ import Testing
         #expect(own.first?.octets == [1, 5, 2, 2, 5, 4])
     }
 
-    @Test("A leave is announced with a time above all seen, and happens a second later")
+    @Test("A leave intent has the highest Lamport time, and the leave follows a second later")
     func serfLeave() {
         var bench = Self.serfBench()
         bench.hear(.user(Self.intent(1, time: 40, node: "a")))
@@ -183,7 +183,7 @@ import Testing
         #expect(second.messages.contains(Self.ownDeath) && second.notices.contains(.leaveDone))
     }
 
-    @Test("Who comes back says so later than its leave")
+    @Test("A node that comes back sends a join intent newer than its leave intent")
     func serfComeBack() {
         var bench = Self.serfBench()
         bench.give(.leave)
@@ -195,7 +195,7 @@ import Testing
         #expect(!Self.users(sent).contains(Self.intent(0, time: 1, node: "me")))
     }
 
-    @Test("serf's messages are passed on once", arguments: [0, 1, 3, 4] as [UInt8])
+    @Test("serf messages are relayed once", arguments: [0, 1, 3, 4] as [UInt8])
     func relayed(type: UInt8) {
         var bench = Self.serfBench()
         let message = Self.intent(type, time: 3, node: "q")
@@ -208,7 +208,7 @@ import Testing
         #expect(bench.core.counters.relayedUserMessages == 1)
     }
 
-    @Test("serf's push/pull type is no message; ours are handed over")
+    @Test("A serf push/pull message is dropped, and other user messages go to the application")
     func notRelayed() {
         var bench = Self.serfBench()
         #expect(bench.hear(.user([2, 0x80])).notices.isEmpty)
@@ -222,27 +222,27 @@ import Testing
         #expect(plain.hear(.user(intent)).notices == [.userMessage(intent, from: CoreBench.sender)])
     }
 
-    @Test("Broken intents are passed on and harm nothing", arguments: [[0], [0, 0xc1], [1, 0x81, 0xa5]] as [[UInt8]])
+    @Test("Malformed intents have no effect", arguments: [[0], [0, 0xc1], [1, 0x81, 0xa5]] as [[UInt8]])
     func broken(message: [UInt8]) {
         var bench = Self.serfBench()
         #expect(bench.hear(.user(message)).notices.isEmpty)
     }
 
-    @Test("What was passed on is remembered up to a bound")
+    @Test("The set of relayed messages is limited")
     func seen() {
         var bench = CoreBench(dialect: .serf) { $0.limits.seenMessages = 3 }
         for number in [1, 2, 3, 4, 4, 2, 1] as [UInt8] { bench.hear(.user([3, number])) }
         #expect(bench.core.counters.relayedUserMessages == 5, "the first one is forgotten, the second is not")
     }
 
-    @Test("An intent that this node leaves is answered by one that it joins")
+    @Test("A leave intent about this node is refuted with a join intent")
     func forcedLeave() {
         var bench = Self.serfBench()
         bench.hear(.user(Self.intent(0, time: 50, node: "me")))
         #expect(Self.users(bench.run(for: 2_000)).contains(Self.intent(1, time: 51, node: "me")))
     }
 
-    @Test("A dead member that is given up counts as left", arguments: [Dialect.plain, .serf])
+    @Test("Force-leave marks a dead member as left", arguments: [Dialect.plain, .serf])
     func forceLeave(dialect: Dialect) throws {
         var bench = dialect == .serf ? Self.serfBench() : CoreBench()
         if dialect == .plain { bench.know("a", "b") }
@@ -256,7 +256,7 @@ import Testing
         #expect(bench.core.candidateAddresses == [CoreBench.address("b")])
     }
 
-    @Test("serf's word that a dead member is gone is followed")
+    @Test("A serf leave intent marks a dead member as left")
     func agentForcesLeave() {
         var bench = Self.serfBench()
         bench.hear(.user(Self.intent(0, time: 5, node: "a")))
@@ -267,7 +267,7 @@ import Testing
     }
 
     @Test(
-        "Who said that it leaves has left when it is gone, unless it joined again", arguments: [nil, 6, 4] as [UInt8?])
+        "A member that dies after a leave intent counts as left, unless it sent a newer join intent", arguments: [nil, 6, 4] as [UInt8?])
     func announced(joinTime: UInt8?) {
         var bench = Self.serfBench()
         bench.hear(.user(Self.intent(0, time: 5, node: "a")))
@@ -279,7 +279,7 @@ import Testing
         #expect(bench.state("a") == .dead, "what it said counted for its life before")
     }
 
-    @Test("User state has serf's form and carries ours", arguments: [[], [1, 2, 3]] as [[UInt8]])
+    @Test("User state uses serf's format and carries the application's state", arguments: [[], [1, 2, 3]] as [[UInt8]])
     func userState(own: [UInt8]) throws {
         var bench = Self.serfBench()
         bench.give(.setUserState(own))
@@ -297,7 +297,7 @@ import Testing
         #expect(notices == (own.isEmpty ? [] : [.userState(own, isJoin: false)]))
     }
 
-    @Test("The state of a serf agent is understood, and its clock taken over")
+    @Test("A serf agent's state is parsed and its Lamport clock is witnessed")
     func agentState() throws {
         let vector = try #require(Vector.all.first { $0.name == "serf-push-pull" })
         guard case .pushPull(var view) = try VectorTests.streamMessage(vector) else {

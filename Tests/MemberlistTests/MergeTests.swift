@@ -2,7 +2,7 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// The merge rules, row by row.
+/// Tests each merge rule.
 @Suite struct MergeTests {
     static func suspect(_ node: NodeName, _ incarnation: UInt32, from: NodeName = "x") -> Message {
         .suspect(Accusation(incarnation: incarnation, node: node, from: from))
@@ -12,7 +12,7 @@ import Testing
         .dead(Accusation(incarnation: incarnation, node: node, from: from))
     }
 
-    /// "a", known with incarnation 5, in a state.
+    /// Returns a core that knows "a" with incarnation 5 in the given state.
     static func bench(_ state: NodeState, _ change: (inout CoreSettings) -> Void = { _ in }) -> CoreBench {
         var bench = CoreBench(change)
         bench.know("b", "c", "d")
@@ -28,7 +28,7 @@ import Testing
 
     // MARK: Alive
 
-    @Test("alive, unknown node: taken, told, passed on")
+    @Test("An alive message for an unknown node adds it, notifies and is gossiped")
     func unknown() {
         var bench = CoreBench()
         let effects = bench.hear(.alive(CoreBench.alive("a", 1, meta: [1, 2])))
@@ -41,7 +41,7 @@ import Testing
         #expect(bench.gossip().contains(.alive(CoreBench.alive("a", 1, meta: [1, 2]))))
     }
 
-    @Test("alive, known node", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
+    @Test("An alive message for a known node is accepted only with a higher incarnation", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
     func known(state: NodeState, incarnation: UInt32) {
         var bench = Self.bench(state)
         let effects = bench.hear(.alive(CoreBench.alive("a", incarnation, meta: [9])))
@@ -60,17 +60,17 @@ import Testing
         #expect(bench.gossip().contains(.alive(CoreBench.alive("a", incarnation, meta: [9]))) == isTaken)
     }
 
-    @Test("alive, same news again: nothing")
+    @Test("An alive message that changes only the incarnation causes no notification")
     func sameAgain() {
         var bench = Self.bench(.alive)
         #expect(bench.hear(.alive(CoreBench.alive("a", 6))).notices.isEmpty)
     }
 
-    @Test("alive, other address", arguments: NodeState.allCases, [0, 10_000] as [Milliseconds])
+    @Test("An alive message from another address is a conflict unless the name is reclaimable", arguments: NodeState.allCases, [0, 10_000] as [Milliseconds])
     func otherAddress(state: NodeState, reclaimAfter: Milliseconds) {
         for incarnation in [5, 6] as [UInt32] {
             var bench = Self.bench(state) { $0.reclaimAfter = reclaimAfter }
-            // Not so long that a suspicion ends.
+            // Do not advance the clock for a suspect, or its suspicion would time out.
             if state.isGone { bench.runAnsweringProbes(for: 10_001) }
             let other = GossipAddress(10, 9, 9, 9, port: 7_946)
             let effects = bench.hear(.alive(CoreBench.alive("a", incarnation, at: other)))
@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test(
-        "alive that must not be taken",
+        "Invalid alive messages are ignored",
         arguments: [
             CoreBench.alive("z", 1, versions: nil), CoreBench.alive("", 1), CoreBench.alive("z", 0),
             CoreBench.alive("z", 1, versions: ProtocolVersions(protocolMin: 0)),
@@ -102,7 +102,7 @@ import Testing
         #expect(bench.core.members.count == 1)
     }
 
-    @Test("Networks that are not admitted")
+    @Test("Members outside the allowed networks are ignored")
     func admitted() throws {
         let block = try #require(AddressBlock(ip: [10, 1, 0, 0], bits: 16))
         var bench = CoreBench { $0.admitted = [block] }
@@ -121,7 +121,7 @@ import Testing
     // MARK: About this node
 
     @Test(
-        "alive about me",
+        "An alive message about this node is refuted if it is newer or has different metadata",
         arguments: [
             (incarnation: 1, meta: [7], refuted: nil), (incarnation: 1, meta: [8], refuted: 2),
             (incarnation: 0, meta: [8], refuted: nil), (incarnation: 9, meta: [7], refuted: 10),
@@ -135,7 +135,7 @@ import Testing
         #expect(bench.core.health == (example.refuted == nil ? 0 : 1))
     }
 
-    @Test("alive about me at another address: a conflict, whatever its incarnation")
+    @Test("An alive message about this node at another address is a conflict at any incarnation")
     func impostor() {
         var bench = CoreBench()
         let other = GossipAddress(10, 9, 9, 9, port: 1)
@@ -148,7 +148,7 @@ import Testing
     }
 
     @Test(
-        "suspect and dead about me: refuted",
+        "Suspect and dead messages about this node are refuted",
         arguments: [suspect("me", 1), dead("me", 1), suspect("me", 7), dead("me", 7)])
     func accused(message: Message) {
         var bench = CoreBench()
@@ -158,11 +158,11 @@ import Testing
         #expect(effects.notices == [.refuted(incarnation: expected)])
         #expect(bench.state("me") == .alive && bench.core.health == 1)
         #expect(bench.gossip().contains(.alive(CoreBench.alive("me", expected, meta: [7]))))
-        // The accusation is over: the same again is old.
+        // The same accusation is now outdated.
         #expect(bench.hear(message).notices.isEmpty)
     }
 
-    @Test("An accusation out of reach does not take the room to object")
+    @Test("An accusation with a huge incarnation does not prevent later refutations")
     func overflow() {
         var bench = CoreBench()
         let effects = bench.hear(Self.suspect("me", .max))
@@ -176,7 +176,7 @@ import Testing
 
     // MARK: Suspect
 
-    @Test("suspect", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
+    @Test("A suspect message affects only live members with the same or a lower incarnation", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
     func suspected(state: NodeState, incarnation: UInt32) {
         var bench = Self.bench(state)
         let effects = bench.hear(Self.suspect("a", incarnation, from: "b"))
@@ -188,7 +188,7 @@ import Testing
         #expect(bench.gossip().contains(Self.suspect("a", incarnation, from: "b")) == isPassedOn)
     }
 
-    @Test("suspect about an unknown node: nothing")
+    @Test("Accusations of an unknown node are ignored")
     func suspectUnknown() {
         var bench = CoreBench()
         bench.know("b")
@@ -196,7 +196,7 @@ import Testing
         #expect(bench.core.members.count == 2)
     }
 
-    @Test("Confirmations beyond those wanted are not passed on")
+    @Test("Surplus confirmations are not gossiped")
     func enoughConfirmations() {
         var bench = Self.bench(.suspect)
         for accuser in ["b", "c", "d", "e"] as [NodeName] { bench.hear(Self.suspect("a", 5, from: accuser)) }
@@ -205,7 +205,7 @@ import Testing
 
     // MARK: Dead
 
-    @Test("dead", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
+    @Test("A dead message marks a member as dead, or as left if the member sent it", arguments: NodeState.allCases, [4, 5, 6] as [UInt32])
     func died(state: NodeState, incarnation: UInt32) {
         for from in ["x", "a"] as [NodeName] {
             var bench = Self.bench(state)
@@ -232,7 +232,7 @@ import Testing
 
     // MARK: Metadata
 
-    @Test("New metadata: a higher incarnation, told to all")
+    @Test("Updating the metadata raises the incarnation and is gossiped")
     func updateMeta() {
         var bench = CoreBench()
         bench.know("a")

@@ -3,9 +3,9 @@ import Testing
 
 @testable import Memberlist
 
-/// The sequence of one probe, on both ends and at helpers.
+/// Tests a probe from the side of the prober, the target and the indirect helpers.
 @Suite struct ProbeTests {
-    /// A core whose probe of its only alive peer, or of one of them, has just begun.
+    /// Returns a core that has just started probing one of these peers.
     static func probing(
         _ names: NodeName..., versions: ProtocolVersions = .plain, timing: GossipTiming = .lan
     ) throws -> (bench: CoreBench, ping: Ping) {
@@ -27,7 +27,7 @@ import Testing
         }
     }
 
-    @Test("An ack in time: nothing more, and one point better")
+    @Test("A timely ack ends the probe and improves the health score")
     func acked() throws {
         var (bench, ping) = try Self.probing("a")
         #expect(ping.node == "a" && ping.source.node == "me")
@@ -41,16 +41,16 @@ import Testing
         #expect(bench.state("a") == .alive && bench.core.counters.failedProbes == 0)
     }
 
-    @Test("The payload of an ack is handed over")
+    @Test("An ack's payload is passed to the application")
     func payload() throws {
         var (bench, ping) = try Self.probing("a")
         #expect(
             bench.hear(.ack(Ack(sequence: ping.sequence, payload: [1, 2]))).notices == [.ackPayload([1, 2], from: "a")])
-        // Twice: the second one belongs to nothing.
+        // A duplicate ack matches no probe.
         #expect(bench.hear(.ack(Ack(sequence: ping.sequence, payload: [1, 2]))).notices.isEmpty)
     }
 
-    @Test("No ack: others and a stream are tried, then suspicion")
+    @Test("Without an ack, indirect pings and a stream ping are tried before the node is suspected")
     func failed() throws {
         var (bench, ping) = try Self.probing("a")
         bench.know("b", "c", "d", "e")
@@ -74,11 +74,11 @@ import Testing
         #expect(bench.state(ping.node) == .suspect)
         #expect(end.notices.contains(.suspected(ping.node, by: "me")))
         #expect(bench.core.counters.failedProbes == 1)
-        // Three nacks were wanted, none came.
+        // Three nacks were expected and none arrived.
         #expect(bench.core.health == 3)
     }
 
-    @Test("Nacks tell that this node is well", arguments: [0, 1, 2, 3])
+    @Test("Each nack reduces the health penalty of a failed probe", arguments: [0, 1, 2, 3])
     func nacks(count: Int) throws {
         var (bench, ping) = try Self.probing("a")
         bench.know("b", "c", "d", "e")
@@ -90,14 +90,14 @@ import Testing
         #expect(bench.core.health == 3 - count)
     }
 
-    @Test("No helper, no nack wanted: one point worse")
+    @Test("A failed probe without helpers worsens the health score by one")
     func alone() throws {
         var (bench, _) = try Self.probing("a")
         bench.run(for: 1_000)
         #expect(bench.core.health == 1)
     }
 
-    @Test("Helpers of an old protocol are not asked for nacks, its targets not by stream")
+    @Test("Old-protocol helpers are not asked for nacks, and old-protocol targets get no stream ping")
     func oldProtocol() throws {
         var (bench, ping) = try Self.probing("a", versions: ProtocolVersions(protocolMax: 2))
         bench.hear(.alive(CoreBench.alive("b", 1, versions: ProtocolVersions(protocolMax: 3))))
@@ -108,7 +108,7 @@ import Testing
         #expect(bench.core.health == 1 && bench.state(ping.node) == .suspect)
     }
 
-    @Test("A helper's ack saves the probed")
+    @Test("An indirect ack completes the probe")
     func indirectAck() throws {
         var (bench, ping) = try Self.probing("a")
         bench.know("b")
@@ -118,7 +118,7 @@ import Testing
         #expect(bench.core.counters.failedProbes == 0)
     }
 
-    @Test("By turns everybody is probed, each in the turn of the clock", arguments: [0, 1_234_567])
+    @Test("With a shared clock, every member is probed in a fixed rotation", arguments: [0, 1_234_567])
     func turns(unixOffset: Milliseconds) {
         let names = ["a", "b", "c", "d", "e"] as [NodeName]
         var bench = CoreBench { $0.unixOffset = unixOffset }
@@ -134,7 +134,7 @@ import Testing
         #expect(Set(probed) == Set(names) && probed.count == 10)
     }
 
-    @Test("A helper passes on what comes after its nack")
+    @Test("A helper relays an ack that arrives after its nack")
     func ackAfterNack() throws {
         var bench = CoreBench()
         bench.hear(
@@ -145,7 +145,7 @@ import Testing
         #expect(bench.hear(.ack(Ack(sequence: asked))).messages.contains(.ack(Ack(sequence: 9))))
     }
 
-    @Test("A late ack is of no use")
+    @Test("A late ack is ignored")
     func lateAck() throws {
         var (bench, ping) = try Self.probing("a")
         bench.run(for: 1_000)
@@ -153,14 +153,14 @@ import Testing
         #expect(bench.state("a") == .suspect)
     }
 
-    @Test("An answer by stream alone: good, with a warning", arguments: [true, false])
+    @Test("An ack only over a stream counts as success and is reported", arguments: [true, false])
     func byStream(isAcked: Bool) throws {
         var (bench, ping) = try Self.probing("a")
         bench.core.health = 3
         let dial = try #require(Self.dials(bench.run(for: 500)).first)
         bench.give(.pingAnswer(dial: dial.dial, isAcked: isAcked))
         bench.give(.pingAnswer(dial: dial.dial + 1, isAcked: true))
-        // At health 3 a probe takes four intervals, which were set when it began.
+        // The deadline was set when the probe began, so the new health score does not extend it.
         let notices = bench.run(for: 500).notices
         #expect(notices.contains(.answersByStreamOnly("a")) == isAcked)
         #expect(bench.state("a") == (isAcked ? .alive : .suspect))
@@ -168,7 +168,7 @@ import Testing
         #expect(ping.node == "a")
     }
 
-    @Test("Ill nodes wait longer for their verdict", arguments: [0, 1, 7])
+    @Test("An unhealthy node waits longer before a probe fails", arguments: [0, 1, 7])
     func scaled(health: Int) throws {
         var bench = CoreBench()
         bench.core.health = health
@@ -181,7 +181,7 @@ import Testing
         #expect(bench.core.health == min(health + 1, 7))
     }
 
-    @Test("A suspect is pinged together with the accusation")
+    @Test("A ping to a suspect includes the suspect message")
     func suspectPing() throws {
         var bench = CoreBench()
         bench.know("a")
@@ -194,7 +194,7 @@ import Testing
         #expect(packet.decoded.last == .suspect(Accusation(incarnation: 1, node: "a", from: "me")))
     }
 
-    @Test("All are probed in turn, none twice in a round")
+    @Test("Each member is probed once per pass, in shuffled order")
     func order() {
         var bench = CoreBench()
         bench.know("a", "b", "c", "d", "e")
@@ -205,14 +205,14 @@ import Testing
             bench.hear(.ack(Ack(sequence: ping.sequence)))
         }
         #expect(probed.count == 20)
-        // After the first five, which learning mixed, every five are all five.
+        // Skip the first pass, which overlaps with learning the members.
         for start in stride(from: 5, to: 20, by: 5) {
             #expect(Set(probed[start..<start + 5]).count == 5)
         }
         #expect(Set(stride(from: 5, to: 20, by: 5).map { Array(probed[$0..<$0 + 5]) }).count > 1)
     }
 
-    @Test("One probe per interval")
+    @Test("One probe is sent per interval")
     func pace() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -220,9 +220,9 @@ import Testing
         #expect((59...61).contains(bench.core.counters.probes))
     }
 
-    // MARK: The other end
+    // MARK: Responding to probes
 
-    @Test("Pings are answered to where they say, or to where they come from")
+    @Test("An ack goes to the ping's reply address, or else to its sender")
     func answers() {
         var bench = CoreBench()
         let source = PingSource(address: [10, 5, 5, 5], port: 77, node: "a")
@@ -241,7 +241,7 @@ import Testing
         }
     }
 
-    @Test("Acks carry the application's payload, not in serf's dialect", arguments: [Dialect.plain, .serf])
+    @Test("Acks carry the application's payload, except in the serf dialect", arguments: [Dialect.plain, .serf])
     func ownPayload(dialect: Dialect) {
         var bench = CoreBench(dialect: dialect)
         bench.give(.setAckPayload([4, 5]))
@@ -249,9 +249,9 @@ import Testing
         #expect(ack == .ack(Ack(sequence: 5, payload: dialect == .serf ? nil : [4, 5])))
     }
 
-    // MARK: The digest of the view
+    // MARK: The member list digest
 
-    /// What a core that shares its view puts into an ack.
+    /// Returns the ack payload of a core that knows these members.
     static func digest(_ names: [NodeName]) throws -> [UInt8] {
         var bench = CoreBench { $0.sharesView = true }
         for name in names { bench.know(name) }
@@ -259,7 +259,7 @@ import Testing
         return try #require(ack.payload)
     }
 
-    @Test("Equal views have equal digests, in any order; others have others")
+    @Test("The digest depends on the set of members but not on their order")
     func digests() throws {
         let both = try Self.digest(["a", "b"])
         #expect(both.count == 10 && both.starts(with: [0xd0, 0x01]))
@@ -267,7 +267,7 @@ import Testing
         #expect(try Self.digest(["a"]) != both && Self.digest(["a", "c"]) != both)
     }
 
-    @Test("Another view in an ack is asked for, less and less often when it teaches nothing")
+    @Test("A different digest triggers a push/pull, with backoff while it brings nothing new")
     func repairsView() throws {
         var bench = CoreBench { $0.sharesView = true }
         bench.know("a", "b")
@@ -288,7 +288,7 @@ import Testing
         #expect(bench.core.counters.viewRepairs == pulls.count)
     }
 
-    @Test("The own view in an ack is not asked for, nor another one while gossip is under way")
+    @Test("No push/pull starts for an equal digest or while the member list is changing")
     func keepsView() throws {
         for (names, settles) in [(["a", "b"], true), (["a", "b", "c"], false)] as [([NodeName], Bool)] {
             var bench = CoreBench { $0.sharesView = true }
@@ -301,7 +301,7 @@ import Testing
         }
     }
 
-    @Test("Pings by stream")
+    @Test("A stream ping is acked unless it names another node")
     func streams() {
         var bench = CoreBench()
         func answer(_ node: NodeName) -> [CoreEffect] {
@@ -312,7 +312,7 @@ import Testing
         #expect(answer("you").contains(.close(stream: 3)))
     }
 
-    @Test("Pinging for others: own number, relayed ack without payload", arguments: [true, false])
+    @Test("An indirect ping uses the helper's sequence number, and its ack is relayed without a payload", arguments: [true, false])
     func relay(wantsNack: Bool) throws {
         var bench = CoreBench()
         let asker = PingSource(address: [10, 7, 7, 7], port: 70, node: "q")
@@ -327,14 +327,14 @@ import Testing
         #expect(relayed.first?.decoded.first == .ack(Ack(sequence: 99)))
         #expect(!bench.run(for: 1_000).messages.contains(.nack(Nack(sequence: 99))))
 
-        // The next one is not answered.
+        // The next ping gets no ack.
         bench.hear(.indirectPing(request))
         let silent = bench.run(for: 499).messages + bench.run(for: 1).messages
         #expect(silent.contains(.nack(Nack(sequence: 99))) == wantsNack)
         #expect(bench.hear(.ack(Ack(sequence: ping.sequence &+ 1))).packets.isEmpty, "too late")
     }
 
-    @Test("Pings for others are bounded; broken requests are none")
+    @Test("Indirect pings are limited, and invalid requests are ignored")
     func relayBound() {
         var bench = CoreBench { $0.limits.relays = 3 }
         for number in 0..<5 {
@@ -355,9 +355,9 @@ import Testing
             ).packets.isEmpty)
     }
 
-    // MARK: Standing still
+    // MARK: Stalls
 
-    @Test("Who stood still judges nobody for it")
+    @Test("A stall extends suspicions instead of ending them")
     func pause() throws {
         var (bench, _) = try Self.probing("a")
         bench.hear(.suspect(Accusation(incarnation: 1, node: "a", from: "x")))
@@ -367,7 +367,7 @@ import Testing
         #expect(bench.state("a") == .suspect, "its time goes on from where it stood")
         bench.hear(.alive(CoreBench.alive("a", 2)))
         #expect(bench.state("a") == .alive)
-        // Small delays are none.
+        // A short delay is not a stall.
         bench.standStill(for: 100)
         bench.give(.timer)
         #expect(bench.core.counters.pauses == 1)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Memberlist
 
-/// Whole views by stream: joins, repair, versions, and calling lost peers.
+/// Tests push/pull: joining, anti-entropy, version checks and redialling lost peers.
 @Suite struct PushPullTests {
     static let there = GossipAddress(10, 3, 3, 3, port: 7_946)
 
@@ -13,7 +13,7 @@ import Testing
 
     // MARK: Joining
 
-    @Test("A join sends the own view and takes the other one")
+    @Test("A join sends the local state and merges the peer's")
     func join() throws {
         var bench = CoreBench()
         bench.give(.setUserState([1, 2, 3]))
@@ -28,24 +28,24 @@ import Testing
         #expect(bench.core.members.map(\.name) == ["a", "b", "me"])
         #expect(effects.notices.contains(.joinAnswered(Self.there, isMerged: true)))
         #expect(effects.notices.contains(.userState([9], isJoin: true)))
-        // The cure for gaps of a cold start: two more at once, the next after two seconds.
+        // To close cold-start gaps, two more push/pulls start immediately and the next after two seconds.
         #expect(effects.pushPulls.count == 2 && effects.pushPulls.allSatisfy { !$0.state.join })
         #expect(bench.give(.pushPullAnswer(dial: dial.dial, state: answer)).notices.isEmpty, "only once")
     }
 
-    @Test("A join that nobody answers")
+    @Test("A join without a response reports failure")
     func unanswered() throws {
         var bench = CoreBench()
         let dial = try #require(bench.give(.join([Self.there])).pushPulls.first)
         let effects = bench.give(.pushPullAnswer(dial: dial.dial, state: nil))
         #expect(effects.notices == [.joinAnswered(Self.there, isMerged: false)])
-        // A driver that never answers counts as no answer.
+        // A dial also fails if the driver never reports a result.
         bench.give(.join([Self.there]))
         let late = bench.run(for: 11_000).notices
         #expect(late.contains(.joinAnswered(Self.there, isMerged: false)))
     }
 
-    @Test("An exchange is a join of an address that is not called again")
+    @Test("An exchange is a join whose address is not redialled")
     func exchange() throws {
         var bench = CoreBench()
         let dial = try #require(bench.give(.exchange([Self.there, CoreBench.address("me")])).pushPulls.first)
@@ -55,7 +55,7 @@ import Testing
         #expect(bench.run(for: 60_000).pushPulls.isEmpty)
     }
 
-    @Test("A view that has this node's name at another address is a conflict, in any state but left")
+    @Test("A state that lists this node's name at another address is a conflict, unless it has left")
     func namesake() throws {
         for state in NodeState.allCases {
             var bench = CoreBench()
@@ -70,14 +70,14 @@ import Testing
         }
     }
 
-    @Test("Quick pulls go on as long as they bring news")
+    @Test("Quick pulls continue while they bring new members")
     func quickPulls() throws {
         var bench = CoreBench()
         let dial = try #require(bench.give(.join([Self.there])).pushPulls.first)
         let nodes = [CoreBench.node("a", 1), CoreBench.node("b", 1)]
         var pulls = bench.give(.pushPullAnswer(dial: dial.dial, state: PushPull(join: true, nodes: nodes))).pushPulls
         let answer = PushPull(join: false, nodes: nodes)
-        // Two that bring nothing new would end it; the second one here brings something.
+        // Two pulls without new members would end the burst, but the second one here has one.
         bench.give(.pushPullAnswer(dial: pulls[0].dial, state: answer))
         bench.give(.pushPullAnswer(dial: pulls[1].dial, state: Self.view(CoreBench.node("c", 1))))
         var times: [Milliseconds] = []
@@ -93,7 +93,7 @@ import Testing
         #expect(times.count == 2 && times[1] - times[0] == QuickPulls.interval)
     }
 
-    @Test("An answer shows the view as it was before the merge, and says join back")
+    @Test("A push/pull response has the state before the merge and echoes the join flag")
     func answerBeforeMerge() throws {
         var bench = CoreBench()
         bench.know("k")
@@ -110,7 +110,7 @@ import Testing
 
     // MARK: Merging
 
-    @Test("What a view says of a known member", arguments: NodeState.allCases)
+    @Test("A peer's state updates known members, with dead treated as suspect", arguments: NodeState.allCases)
     func states(state: NodeState) {
         var bench = CoreBench()
         bench.know("a", "b", "c")
@@ -123,7 +123,7 @@ import Testing
         }
     }
 
-    @Test("A view that calls this node dead is refuted", arguments: [NodeState.suspect, .dead, .left])
+    @Test("A state that lists this node as suspect, dead or left is refuted", arguments: [NodeState.suspect, .dead, .left])
     func aboutMe(state: NodeState) {
         var bench = CoreBench()
         let view = Self.view(CoreBench.node("me", 4, state))
@@ -131,7 +131,7 @@ import Testing
         #expect(effects.notices.contains(.refuted(incarnation: 5)) && bench.core.incarnation == 5)
     }
 
-    @Test("Entries without versions are dropped, the others taken")
+    @Test("Entries without versions or a valid state are dropped, and the others are merged")
     func withoutVersions() {
         var bench = CoreBench()
         var odd = CoreBench.node("odd", 1)
@@ -143,9 +143,9 @@ import Testing
     }
 
     @Test(
-        "The version check",
+        "A state with incompatible versions is rejected",
         arguments: [
-            // (protocol min, max, now, delegate min, max, now) and whether it fits 1 5 2 0 0 0
+            // (protocol min, max, current, delegate min, max, current) and whether it is compatible with 1 5 2 0 0 0.
             ([1, 5, 2, 0, 0, 0], true), ([2, 5, 2, 0, 0, 0], true), ([1, 2, 2, 0, 0, 0], true),
             ([3, 5, 3, 0, 0, 0], false), ([1, 1, 1, 0, 0, 0], false), ([1, 5, 2, 2, 5, 4], false),
             ([1, 5, 2, 0, 4, 0], true), ([1, 5, 2, 0, 4, 1], false), ([1, 5, 6, 0, 0, 0], false),
@@ -163,14 +163,14 @@ import Testing
         #expect(effects.notices.contains { if case .mergeRefused = $0 { true } else { false } } == !fits)
         #expect(effects.notices.contains { if case .userState = $0 { true } else { false } } == fits)
         #expect(bench.core.counters.refusedMerges == (fits ? 0 : 1))
-        // Who is dead does not count.
+        // Dead members are not checked.
         var tolerant = CoreBench()
         let dead = Self.view(CoreBench.node("a", 1, .dead, versions: versions), CoreBench.node("b", 1))
         tolerant.give(.streamRequest(.pushPull(dead), stream: 1, from: Self.there))
         #expect(tolerant.state("b") == .alive)
     }
 
-    @Test("A member that is known already can block a merge, too")
+    @Test("An incompatible member that is already known also blocks a merge")
     func localVersions() {
         var bench = CoreBench()
         bench.hear(.alive(CoreBench.alive("serf", 1, versions: .serf)))
@@ -182,7 +182,7 @@ import Testing
         #expect(serf.state("a") == .alive)
     }
 
-    @Test("Other streams")
+    @Test("Other stream messages close the stream")
     func others() {
         var bench = CoreBench()
         let user = bench.give(.streamRequest(.user([5, 6]), stream: 2, from: Self.there))
@@ -194,7 +194,7 @@ import Testing
 
     // MARK: Repair
 
-    @Test("Push/pulls of the usual pace")
+    @Test("Periodic push/pulls run at the configured interval")
     func repair() {
         var bench = CoreBench()
         bench.know("a", "b")
@@ -203,14 +203,14 @@ import Testing
         #expect((9...11).contains(bench.core.counters.pushPulls - before))
     }
 
-    // MARK: Calling lost peers
+    // MARK: Redialling lost peers
 
-    /// Candidates that are called within a time, none of which answers.
+    /// Runs for `time` and returns the candidates dialled, none of which responds.
     static func called(_ bench: inout CoreBench, for time: Milliseconds) -> [GossipAddress] {
         bench.run(for: time).pushPulls.filter(\.state.join).map(\.address)
     }
 
-    @Test("A node that is alone calls its seeds every five seconds")
+    @Test("A lone node dials its seeds every five seconds")
     func alone() {
         var bench = CoreBench()
         bench.give(.join([Self.there, CoreBench.address("me")]))
@@ -218,9 +218,9 @@ import Testing
         #expect((11...13).contains(called.count) && Set(called) == [Self.there])
     }
 
-    @Test("A lost peer is called every five seconds for an hour, then every thirty")
+    @Test("A lost peer is dialled every five seconds for an hour, then every thirty")
     func lost() {
-        // Slow probes, for a day is long.
+        // Use slow probes, because the test simulates a whole day.
         var timing = GossipTiming.lan
         (timing.probeInterval, timing.gossipInterval) = (60_000, 60_000)
         var bench = CoreBench(timing: timing)
@@ -233,17 +233,17 @@ import Testing
             return bench.core.counters.pushPulls - before
         }
         let quick = calls(60_000)
-        // Twelve calls, and two for repair.
+        // Twelve redials and two periodic push/pulls.
         #expect((12...16).contains(quick))
         _ = calls(3_700_000)
         let slow = calls(60_000)
         #expect((3...5).contains(slow))
-        // After a day it is not called at all.
+        // After a day the peer is no longer dialled.
         _ = calls(24 * 3_600_000)
         #expect((19...21).contains(calls(600_000)), "only repair")
     }
 
-    @Test("Who left is not called, a seed always is")
+    @Test("A peer that left is not redialled unless it is a seed")
     func leftPeers() {
         var bench = CoreBench()
         bench.know("a", "b", "keep")
@@ -254,7 +254,7 @@ import Testing
         #expect(called.allSatisfy { $0 == CoreBench.address("b") })
     }
 
-    @Test("A candidate that answers brings its peers back")
+    @Test("A candidate that responds brings its peers back")
     func comesBack() throws {
         var bench = CoreBench()
         bench.know("a")

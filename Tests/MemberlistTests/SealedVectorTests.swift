@@ -2,10 +2,10 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// Sealed packets that every node of a cluster must write alike, also with another library for AES.
-@Suite("Sealed octets")
+/// Encrypted packets must be identical on every node, whichever AES library it uses.
+@Suite("Encryption test vectors")
 struct SealedVectorTests {
-    /// Gives a0, a1, a2 and so on as octets.
+    /// Generates the bytes a0, a1, a2 and so on.
     private struct Counting: RandomNumberGenerator {
         var value: UInt64 = 0xa0
 
@@ -15,7 +15,8 @@ struct SealedVectorTests {
         }
     }
 
-    /// Computed by Python's `cryptography` (AESGCM); keys are 0, 1, 2 and so on. Version and nonce stand in front.
+    /// Computed with Python's `cryptography` (AESGCM). The key bytes are 0, 1, 2 and so on. The version and nonce
+    /// prefix is omitted.
     static let vectors: [(octets: UInt8, version: Sealing.Version, plain: String, data: String, sealed: String)] = [
         (16, .plain, "68656c6c6f", "626c7565", "c2e354d71193b32b30f024f3ecf9cb2d972d5fbf1c"),
         (24, .plain, "68656c6c6f", "626c7565", "5307d20e9641fa90ab03c79325cdaa296fdf75ef68"),
@@ -35,7 +36,7 @@ struct SealedVectorTests {
         ),
     ]
 
-    @Test("are those that anybody computes", arguments: vectors)
+    @Test("Encrypted packets match independently computed vectors", arguments: vectors)
     func sealed(count: UInt8, version: Sealing.Version, plain: String, data: String, sealed: String) throws {
         let key = try #require(GossipKey(octets: Array(0..<count)))
         let (plain, data) = (try octets(hex: plain), try octets(hex: data))

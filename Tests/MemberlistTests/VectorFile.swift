@@ -3,14 +3,14 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// The captured messages of Tests/Conformance/gossip/vectors.json: bytes of real peers, and what they mean.
+/// A message captured from a real peer and its decoded form, from Tests/Conformance/gossip/vectors.json.
 struct Vector: CustomTestStringConvertible, @unchecked Sendable {
     let name: String
     let isStream: Bool
     let bytes: [UInt8]
     let keys: [GossipKey]
     let label: [UInt8]
-    /// Who wrote it: only the answer of a labelled stream has its label beside.
+    /// The side that wrote it. Only the response on a labelled stream has a separate `stream_label`.
     let side: StreamSide
     // SAFETY: `decoded` is plain JSON, read once and never changed.
     let decoded: [String: Any]
@@ -45,14 +45,14 @@ struct Vector: CustomTestStringConvertible, @unchecked Sendable {
     var encryption: [String: Any]? { decoded["encryption"] as? [String: Any] }
     func message() throws -> [String: Any] { try #require(decoded["message"] as? [String: Any]) }
 
-    /// The bytes inside of label and seal.
+    /// Returns the bytes without the label and encryption.
     func plainBytes() -> [UInt8] { (encryption?["plain_hex"] as? String).map { octets($0) } ?? bytes }
 }
 
-/// What is no hexadecimal text gives none.
+/// Decodes hexadecimal text, or returns an empty array if it is invalid.
 func octets(_ hex: String) -> [UInt8] { (try? octets(hex: hex)) ?? [] }
 
-/// A map's values of a vector, as the types of the messages.
+/// Converts the JSON fields of a vector to message types.
 struct VectorBody {
     let fields: [String: Any]
 

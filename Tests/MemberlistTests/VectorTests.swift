@@ -3,7 +3,8 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// Bytes that memberlist 0.2.2, the newest memberlist, and serf sent: read as they are meant, written as they were.
+/// Checks that bytes captured from memberlist 0.2.2, current memberlist and serf decode correctly and re-encode
+/// identically.
 @Suite struct VectorTests {
     @Test func theFileIsThere() {
         #expect(Vector.all.count == 36)

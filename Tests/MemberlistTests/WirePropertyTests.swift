@@ -2,9 +2,9 @@ import Memberlist
 import RegdnsTestKit
 import Testing
 
-/// The codec against random and mutated input. REGDNS_SEED repeats a run, REGDNS_EFFORT makes more rounds.
+/// Tests the codec with random and mutated input. REGDNS_SEED repeats a run, and REGDNS_EFFORT adds rounds.
 @Suite struct WirePropertyTests {
-    // MARK: Makers
+    // MARK: Generators
 
     static func name(_ random: inout SeededRandom) -> NodeName { NodeName(octets: random.octets(upTo: 40)) }
 
@@ -20,7 +20,7 @@ import Testing
         Accusation(incarnation: number(&random), node: name(&random), from: name(&random))
     }
 
-    /// Numbers of every length.
+    /// Returns a number of random bit length.
     static func number(_ random: inout SeededRandom) -> UInt32 {
         UInt32(truncatingIfNeeded: random.next()) >> UInt32(random.below(32))
     }
@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    /// Reads a stream in pieces of random sizes.
+    /// Decodes a stream in chunks of random size.
     static func read(
         _ bytes: [UInt8], _ side: StreamSide, _ security: GossipSecurity, _ random: inout SeededRandom
     ) throws -> StreamMessage? {
@@ -153,9 +153,9 @@ import Testing
         }
     }
 
-    // MARK: Hostile
+    // MARK: Malformed input
 
-    /// Changes, drops, doubles or inserts octets.
+    /// Randomly changes, drops, duplicates or inserts bytes.
     static func mutate(_ bytes: [UInt8], _ random: inout SeededRandom) -> [UInt8] {
         var bytes = bytes
         for _ in 0..<1 + random.below(4) where !bytes.isEmpty {
@@ -183,7 +183,7 @@ import Testing
             let bytes = Self.mutate(plain[random.below(plain.count)], &random)
             guard let contents = try? codec.decode(bytes) else { continue }
             #expect(contents.messages.count <= PacketCodec.maxMessages, "seed \(random.seed), \(round)")
-            // What was understood is understood again.
+            // Every decoded message must round-trip.
             for message in contents.messages {
                 #expect(try Message(reading: message.encoded) == message, "seed \(random.seed), \(round)")
             }

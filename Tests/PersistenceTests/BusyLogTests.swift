@@ -5,13 +5,13 @@ import Testing
 @testable import Persistence
 @testable import RegistryStore
 
-@Suite("A log that another program holds on to")
+@Suite("WAL held by an external reader")
 struct BusyLogTests {
     private func put(_ name: String) -> Intent {
         .put(namespace: .default, key: key(name), value: .bytes([1]), lease: .permanent)
     }
 
-    /// Another program in the middle of reading the file, and of its log.
+    /// Opens a second connection with an active read transaction, which pins the WAL.
     private func reader(of directory: TemporaryDirectory) throws -> SQLiteDatabase {
         let reader = try SQLiteDatabase(path: directory.file, creating: false)
         try reader.execute("BEGIN")
@@ -19,13 +19,13 @@ struct BusyLogTests {
         return reader
     }
 
-    @Test("After a failed sync nothing is kept behind a log that cannot begin anew", .timeLimit(.minutes(1)))
+    @Test("After a failed sync, writes are refused until the WAL can be reset", .timeLimit(.minutes(1)))
     func afterFailedSync() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
         for name in ["a", "b"] { try await kept.writer.apply([put(name)]) }
         let reader = try reader(of: directory)
-        // No disk is behind it: the sync fails.
+        // Syncing /dev/null fails.
         kept.keeper.disk.withLock { $0.log = OpenFile("/dev/null", creating: false) }
         kept.keeper.syncLog()
         await #expect(throws: RegistryError.self) { try await kept.keeper.settle() }
@@ -41,7 +41,7 @@ struct BusyLogTests {
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
-    @Test("A log that is being read is not told to be emptied, and the end of the keeper loses nothing of it")
+    @Test("Truncating a WAL that is being read fails, and closing loses no data")
     func atTheEnd() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -51,7 +51,7 @@ struct BusyLogTests {
             let file = try #require(disk.file)
             try file.database.execute("PRAGMA busy_timeout = 10")
             #expect(throws: SQLiteError.self) { try file.database.checkpoint(truncating: true) }
-            // As far as readers let it: that is done.
+            // A passive checkpoint succeeds despite the reader.
             #expect(try file.database.checkpoint(truncating: false) > 0)
         }
         kept.keeper.close()

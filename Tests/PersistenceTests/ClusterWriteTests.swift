@@ -14,7 +14,7 @@ struct ClusterWriteTests {
     }
 
     @Test(
-        "An equal write still beats an earlier delete after a restart",
+        "An unchanged-value write still beats an earlier delete after a restart",
         arguments: [LeaseRequest.permanent, .own(milliseconds: 60_000)], [1, 3])
     func equalWrite(lease: LeaseRequest, writes: Int) async throws {
         let directory = try TemporaryDirectory()

@@ -6,13 +6,13 @@ import Testing
 @testable import Persistence
 @testable import RegistryStore
 
-@Suite("What a crash leaves is a state that was, with all that was acknowledged")
+@Suite("Crash recovery")
 struct CrashTests {
-    /// Random writes of all kinds; what the registry held after each.
+    /// Applies random writes of all kinds and records the registry's state after each.
     private struct History {
         var random: SeededRandom
         var states: [KeptContent] = [KeptContent()]
-        /// The last state that a client was told of.
+        /// The index of the latest state that was acknowledged to a client.
         var acknowledged = 0
 
         mutating func step(_ kept: Kept) async throws {
@@ -38,7 +38,7 @@ struct CrashTests {
                 ])
             case 6: _ = try kept.registry.apply([.delete(namespace: namespace, key: key(name))])
             case 7:
-                // Put and deleted, and deleted and put, under one revision.
+                // A put then a delete, and a delete then a put, in one revision.
                 _ = try kept.registry.apply([
                     .put(namespace: namespace, key: key(name), value: .bytes([2]), lease: .permanent),
                     .delete(namespace: namespace, key: key(name)),
@@ -63,7 +63,7 @@ struct CrashTests {
                 kept.clock.advance(milliseconds: .random(in: 0..<100, using: &random))
                 _ = kept.registry.expireDue()
             case 11, 12:
-                // One id under several keys, of which the HTTP dialects show one by it.
+                // Several keys claim the same instance ID, and the HTTP APIs show only one of them under it.
                 let id = "i\(Int.random(in: 0..<6, using: &random))"
                 let value = Array(#"{"host":"10.0.0.1","service":"web","id":"\#(id)"}"#.utf8)
                 _ = try kept.registry.apply([
@@ -87,7 +87,7 @@ struct CrashTests {
         }
     }
 
-    @Test("Random writes, and a crash between any two groups", arguments: 0..<(4 * SeededRandom.effort))
+    @Test("A crash between any two groups leaves a past state with all acknowledged writes", arguments: 0..<(4 * SeededRandom.effort))
     func crashes(round: Int) async throws {
         var history = History(random: SeededRandom(test: "crash round \(round)"))
         let seed = history.random.seed
@@ -100,7 +100,7 @@ struct CrashTests {
             let found = try read(crashed)
             let place = history.states.lastIndex(of: found)
             #expect(place != nil, "seed \(seed): a state that never was")
-            // States may repeat: the last place counts.
+            // States may repeat, so the last match counts.
             #expect((place ?? 0) >= acknowledged, "seed \(seed): acknowledged writes are lost")
         }
         try await kept.keeper.settle()
@@ -118,7 +118,7 @@ struct CrashTests {
         }
     }
 
-    @Test("A log that ends anywhere is a state that was", arguments: 0..<(2 * SeededRandom.effort))
+    @Test("A WAL truncated at any offset recovers to a past state", arguments: 0..<(2 * SeededRandom.effort))
     func cutLogs(round: Int) async throws {
         var history = History(random: SeededRandom(test: "cut log round \(round)"))
         let seed = history.random.seed
@@ -136,7 +136,7 @@ struct CrashTests {
         }
     }
 
-    @Test("Writers at once: whoever was answered finds the write in the file", .timeLimit(.minutes(1)))
+    @Test("Every acknowledged concurrent write is in the file", .timeLimit(.minutes(1)))
     func concurrentWriters() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -150,7 +150,7 @@ struct CrashTests {
                         try await writer.apply([
                             .put(namespace: .default, key: name, value: .bytes([1]), lease: .permanent)
                         ])
-                        // Between two groups the file has what was answered before.
+                        // Between groups, the file must contain every write acknowledged so far.
                         if count % 5 == 0 {
                             let (crashed, known) = try kept.keeper.disk.withLock { _ in
                                 (try directory.copy(), answered.keys.withLock { $0 }.union([name]))
@@ -166,7 +166,7 @@ struct CrashTests {
         }
     }
 
-    /// What a file holds, as the registry would compare it.
+    /// Reads a directory's content, normalized for comparison with the registry's.
     private func read(_ directory: TemporaryDirectory) throws -> KeptContent {
         let opened = try DataDirectory(path: directory.path).open()
         #expect(opened.damage == nil)
@@ -179,7 +179,7 @@ struct CrashTests {
     }
 }
 
-/// The keys whose writers were answered.
+/// The keys whose writes have been acknowledged.
 private final class Answered: Sendable {
     let keys = Mutex<Set<[UInt8]>>([])
 }

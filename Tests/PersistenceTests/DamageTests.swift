@@ -5,11 +5,11 @@ import Testing
 @testable import Persistence
 @testable import RegistryStore
 
-@Suite("A damaged file is told of, moved aside, and what can be read of it kept")
+@Suite("Salvaging damaged databases")
 struct DamageTests {
     private static let count = 500
 
-    /// A directory whose file holds `count` registrations, closed and without a log.
+    /// Returns a cleanly closed directory with `count` registrations and no WAL.
     private func filled(_ count: Int = count) async throws -> TemporaryDirectory {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -25,7 +25,7 @@ struct DamageTests {
         return directory
     }
 
-    @Test("What is told of a damaged file is never nothing")
+    @Test("A damage report always lists at least one problem")
     func told() {
         #expect(DataDirectory.told(["page 7"], first: "malformed") == ["page 7"])
         #expect(DataDirectory.told([], first: "malformed") == ["malformed"])
@@ -39,7 +39,7 @@ struct DamageTests {
         try data.write(to: url)
     }
 
-    /// Changes the tree of pages that holds registrations and removals.
+    /// Modifies the B-tree pages of the `entries` table.
     private func changeTable(_ directory: TemporaryDirectory, _ body: (inout TablePages) throws -> Void) throws {
         let root = try SQLiteDatabase(path: directory.file, creating: false)
             .integer("SELECT rootpage FROM sqlite_master WHERE name = 'entries'")
@@ -50,7 +50,7 @@ struct DamageTests {
         }
     }
 
-    /// What is kept of a damaged file.
+    /// Opens a damaged directory, checks the salvage and returns the startup summary.
     private func salvaged(_ directory: TemporaryDirectory) throws -> RegistryKeeper.Start {
         let kept = try Kept(directory)
         let damage = try #require(kept.start.damage)
@@ -59,13 +59,13 @@ struct DamageTests {
         #expect("\(damage)".contains(damage.movedTo))
         #expect(kept.registry.counts().entries == kept.start.entries)
         #expect(kept.registry.inconsistency == nil)
-        // The next start finds a sound file with the same content.
+        // The next start finds an intact file with the same content.
         let again = try Kept(try directory.copy())
         #expect(again.start.damage == nil && again.start.entries == kept.start.entries)
         return kept.start
     }
 
-    @Test("A page of registrations is overwritten: all but those on it stay", arguments: [0, 0xff, 0x5a] as [UInt8])
+    @Test("Overwriting a page loses only the registrations on it", arguments: [0, 0xff, 0x5a] as [UInt8])
     func page(filler: UInt8) async throws {
         let directory = try await filled()
         try change(directory) { data in
@@ -78,7 +78,7 @@ struct DamageTests {
     }
 
     @Test(
-        "A page of registrations is read in the place of another one",
+        "A pointer to the wrong page of registrations is detected and salvaged",
         arguments: [count, 2 * Int(SQLiteDatabase.longCount)])
     func repeated(count: Int) async throws {
         let directory = try await filled(count)
@@ -99,7 +99,7 @@ struct DamageTests {
     }
 
     @Test(
-        "A page of removals is read in the place of one of registrations",
+        "A pointer to a page of tombstones instead of registrations is detected and salvaged",
         arguments: [count, 2 * Int(SQLiteDatabase.longCount)])
     func repeatedRemovals(count: Int) async throws {
         let directory = try await filled(count)
@@ -111,7 +111,7 @@ struct DamageTests {
         #expect(start.entries < count / 2)
     }
 
-    @Test("One bit of a value is turned: that registration is left out", arguments: [0, 3, 7])
+    @Test("A flipped bit in a value drops only that registration", arguments: [0, 3, 7])
     func bit(bit: Int) async throws {
         let directory = try await filled()
         try change(directory) { data in
@@ -123,9 +123,9 @@ struct DamageTests {
         #expect(start.damage?.problems == ["1 entries or tombstones are corrupt"])
     }
 
-    /// SQLite reads nothing of a file whose tables it cannot make out; a name that it does not need may be any.
+    /// SQLite reads nothing if it cannot parse the schema, but a corrupt name of an unreferenced column is harmless.
     @Test(
-        "What the file says of its tables is damaged",
+        "A corrupt schema is either harmless or reported as damage",
         arguments: [
             ("value BLOB, hlc", count), ("sequence INTEGER", count), ("namespace TEXT NOT NULL, key", 0), ("facts(", 0),
         ])
@@ -137,7 +137,7 @@ struct DamageTests {
         #expect(start.damage != nil || kept == Self.count)
     }
 
-    @Test("Any one byte is turned: nothing is taken for what it is not", arguments: 0..<(20 * SeededRandom.effort))
+    @Test("A random bit flip never produces a wrong entry or a silent loss", arguments: 0..<(20 * SeededRandom.effort))
     func bytes(round: Int) async throws {
         var random = SeededRandom(test: "turned byte round \(round)")
         let directory = try await filled()
@@ -151,7 +151,7 @@ struct DamageTests {
         if found.count < before.count { #expect(kept.start.damage != nil, "seed \(random.seed), byte \(place)") }
     }
 
-    @Test("The file is cut: its beginning stays", arguments: [2, 3, 10])
+    @Test("A truncated file is salvaged", arguments: [2, 3, 10])
     func cut(part: Int) async throws {
         let directory = try await filled()
         try change(directory) { $0 = $0.prefix($0.count * (part - 1) / part) }
@@ -159,14 +159,14 @@ struct DamageTests {
         #expect(start.entries < Self.count)
     }
 
-    @Test("No database at all: nothing is kept, and it is said", arguments: ["", "text", "SQLite format 3\0"])
+    @Test("A file that is not a database is reported and yields no entries", arguments: ["", "text", "SQLite format 3\0"])
     func noDatabase(text: String) async throws {
         let directory = try await filled()
         try change(directory) { $0 = Data(text.utf8) }
         #expect(try salvaged(directory).entries == 0)
     }
 
-    @Test("The file is gone and its log is there")
+    @Test("A missing database with a leftover WAL is reported as damage")
     func missing() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -178,7 +178,7 @@ struct DamageTests {
         #expect(try salvaged(crashed).damage?.problems == ["registry.db is missing but its write-ahead log exists"])
     }
 
-    @Test("A crash while the sound part is put in the place of the damaged file")
+    @Test("A salvage interrupted by a crash is completed at the next start")
     func interrupted() async throws {
         let directory = try await filled()
         try FileManager.default.moveItem(atPath: directory.file, toPath: directory.file + ".salvaged")
@@ -188,7 +188,7 @@ struct DamageTests {
         #expect(try directory.names(".new").isEmpty && directory.names(".salvaged").isEmpty)
     }
 
-    @Test("A crash before the damaged file's log is moved as well: the log is not taken for the new file's")
+    @Test("After an interrupted salvage, the old WAL is not applied to the new database")
     func interruptedBeforeLog() async throws {
         let directory = try await filled()
         let other = try TemporaryDirectory()
@@ -204,7 +204,7 @@ struct DamageTests {
         withExtendedLifetime(kept) {}
     }
 
-    // MARK: What is refused
+    // MARK: Rejected directories
 
     private func refusal(_ directory: TemporaryDirectory) -> DataDirectoryError? {
         do {
@@ -216,7 +216,7 @@ struct DamageTests {
     }
 
     @Test(
-        "Files that are nobody's to repair stay as they are",
+        "Databases of other programs or newer versions are rejected and left untouched",
         arguments: [
             ("application_id = 1", "another program"),
             ("user_version = \(RegistryFile.schemaVersion + 1)", "newer version"),
@@ -239,7 +239,7 @@ struct DamageTests {
         withExtendedLifetime(first) {}
     }
 
-    @Test("A directory that comes in the place of another one is taken anew, unless somebody else has it")
+    @Test("A replaced directory is locked again unless it belongs to another process")
     func replaced() throws {
         let directory = try TemporaryDirectory()
         let path = directory.path + "/data"
@@ -258,19 +258,19 @@ struct DamageTests {
         try FileManager.default.removeItem(atPath: path + "/registry.db")
         try first.takeAgain(nil)
         #expect(throws: DataDirectoryError.self) { try DataDirectory(path: path) }
-        // The lock alone is gone, beside the file that was open.
+        // Only the lock file is missing, and the database is still there.
         try FileManager.default.removeItem(atPath: path + "/lock")
         try Data().write(to: URL(fileURLWithPath: path + "/registry.db"))
         #expect(throws: DataDirectoryError.self) { try first.takeAgain(nil) }
         try first.takeAgain(first.currentFile)
-        // Its own comes back, as another file.
+        // The process's own directory comes back as a copy with new inodes.
         try FileManager.default.moveItem(atPath: path, toPath: path + ".away")
         try FileManager.default.copyItem(atPath: path + ".away", toPath: path)
         try Data().write(to: URL(fileURLWithPath: path + "/registry.db"))
         try first.takeAgain(nil)
     }
 
-    @Test("A directory is made with all above it, for this user alone; what is none is refused")
+    @Test("A directory is created with its parents and mode 0700, and a file in the way is an error")
     func directories() throws {
         let directory = try TemporaryDirectory()
         let deep = directory.path + "/a/b"

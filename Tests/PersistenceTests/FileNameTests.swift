@@ -3,9 +3,9 @@ import Testing
 
 @testable import Persistence
 
-@Suite("Names of files and folders")
+@Suite("File operations")
 struct FileNameTests {
-    @Test("Folders are made with those above them, and one that is there is taken", arguments: ["a", "b/c/d", "e//f/"])
+    @Test("Directories are created with their parents, and an existing one is accepted", arguments: ["a", "b/c/d", "e//f/"])
     func folders(path: String) throws {
         let directory = try TemporaryDirectory()
         let folder = directory.path + "/" + path
@@ -13,7 +13,7 @@ struct FileNameTests {
         #expect(FileNames.makeFolder(folder))
     }
 
-    @Test("What stands in the way stays as it is, and is the reason")
+    @Test("An existing file is never overwritten, and errno gives the reason")
     func inTheWay() throws {
         let directory = try TemporaryDirectory()
         let (file, other) = (directory.path + "/file", directory.path + "/other")

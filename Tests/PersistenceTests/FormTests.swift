@@ -4,7 +4,7 @@ import Testing
 
 @testable import Persistence
 
-/// The bytes of rows: what files of other versions of this program hold.
+/// Pins the row encoding, so that files stay compatible across versions.
 struct FormTests {
     private static let full = Registration(
         host: .ipv6(0x2001_0db8 << 32, 1), port: 8080, priority: -1, weight: 300, text: "t\u{e9}", mail: true, ttl: 60,
@@ -13,7 +13,8 @@ struct FormTests {
             service: "web", id: "i-1", tags: ["a", ""], status: "STARTING", endpointType: "http", endpoint: "h:1",
             metadata: Array("{}".utf8), extra: [], origin: "eureka"))
 
-    /// Form, host, port, priority, weight, strip, TTL, flags, text, group; then what an instance has.
+    /// The fields are format, host, port, priority, weight, target strip, TTL, flags, text and group, followed by the
+    /// instance attributes.
     private static let registrations: [(String, Registration)] = [
         ("01 00 00 00 00 00 00 00 00 00", Registration(host: .none)),
         (
@@ -37,7 +38,7 @@ struct FormTests {
         ),
     ]
 
-    @Test("Registrations have these bytes, and no shorter ones", arguments: registrations.indices)
+    @Test("Registrations have a stable encoding, and truncated or extended bytes are rejected", arguments: registrations.indices)
     func registration(index: Int) throws {
         let (hex, registration) = Self.registrations[index]
         let bytes = try octets(hex: hex)
@@ -48,7 +49,7 @@ struct FormTests {
     }
 
     @Test(
-        "What is no registration is none",
+        "Malformed registrations are rejected",
         arguments: [
             ("another form", "02 00 00 00 00 00 00 00 00 00"), ("a host of kind 4", "01 04 00 00 00 00 00 00 00 00"),
             ("an address of 33 bits", "01 01 8080 8080 10 00 00 00 00 00 00 00 00"),
@@ -90,7 +91,7 @@ struct FormTests {
         ),
     ]
 
-    @Test("Rows have these checksums", arguments: rows.indices)
+    @Test("Row checksums are stable", arguments: rows.indices)
     func checksum(index: Int) {
         #expect(Self.rows[index].1.checksum == Self.rows[index].0)
     }

@@ -6,13 +6,13 @@ import Testing
 @testable import Persistence
 @testable import RegistryStore
 
-@Suite("What is acknowledged is kept, and a disk that fails is told of")
+@Suite("Group commits and disk failures")
 struct KeeperTests {
     private func put(_ name: String, _ value: [UInt8] = [1]) -> Intent {
         .put(namespace: .default, key: key(name), value: .bytes(value), lease: .permanent)
     }
 
-    @Test("Many writers at once share groups")
+    @Test("Concurrent writes are batched into groups")
     func groups() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory, sync: .always)
@@ -32,7 +32,7 @@ struct KeeperTests {
     }
 
     @Test(
-        "A full disk: writes are refused, heartbeats go on, what is in effect is not taken for kept, and room ends it")
+        "A full disk rejects writes but not heartbeats or expiry, and recovers when space is freed")
     func full() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -51,12 +51,12 @@ struct KeeperTests {
             try await writer.apply([put("big", [UInt8](repeating: 1, count: 50_000))])
         }
         #expect(kept.keeper.failure?.contains("full") == true)
-        // It is in effect, and will be kept. Who says it again is told the same as before.
+        // The write is applied and will be persisted later. Repeating it returns the same error.
         #expect(!kept.keeper.isSettled)
         await #expect(throws: RegistryError.self) {
             try await writer.apply([put("big", [UInt8](repeating: 1, count: 50_000))])
         }
-        // Others are refused before they are in effect.
+        // Other writes are rejected before they are applied.
         let revision = kept.registry.revision
         await #expect(throws: RegistryError.self) { try await writer.apply([put("other")]) }
         await #expect(throws: RegistryError.self) { try await writer.grantLease(id: nil, milliseconds: 5_000) }
@@ -66,11 +66,11 @@ struct KeeperTests {
         kept.clock.advance(milliseconds: 9_000)
         try await writer.renew(namespace: .default, id: "1")
         kept.clock.advance(milliseconds: 9_000)
-        // An equal put renews, whatever its answer.
+        // An unchanged-value put renews the lease even though it returns an error.
         await #expect(throws: RegistryError.self) { try await writer.apply([leased]) }
         kept.clock.advance(milliseconds: 9_000)
         #expect(kept.registry.expireDue() == nil)
-        // Expiry goes on, too.
+        // Expiry continues too.
         kept.clock.advance(milliseconds: 9_000)
         #expect(kept.registry.expireDue() != nil)
 
@@ -82,7 +82,7 @@ struct KeeperTests {
         #expect(again.content == kept.content)
     }
 
-    @Test("A file that is gone, or another, is made anew of what the registry has", arguments: [false, true])
+    @Test("A deleted or replaced database is recreated from the registry", arguments: [false, true])
     func gone(isReplaced: Bool) async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -105,7 +105,7 @@ struct KeeperTests {
         #expect(try directory.names("damaged").isEmpty != isReplaced)
     }
 
-    @Test("A directory that is gone: refused until it is back")
+    @Test("Writes are rejected while the directory is missing")
     func directoryGone() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -113,7 +113,7 @@ struct KeeperTests {
         try FileManager.default.moveItem(atPath: directory.path, toPath: directory.path + "-moved")
         defer { try? FileManager.default.removeItem(atPath: directory.path + "-moved") }
         kept.keeper.checkFile()
-        // A group that was written just before is heard of after the failure.
+        // A group written just before the failure reports its success afterwards.
         _ = kept.keeper.finish(kept.keeper.state.withLock { $0.begun }, nil)
         #expect(kept.keeper.failure != nil)
         #expect(throws: RegistryError.self) { try kept.registry.apply([put("b")]) }
@@ -125,7 +125,7 @@ struct KeeperTests {
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
-    @Test("Who writes too fast waits for room; who cannot wait makes the next group a whole one")
+    @Test("Fast writers wait for journal space, and an overflow causes a full rewrite")
     func room() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) {
@@ -138,13 +138,13 @@ struct KeeperTests {
         #expect(kept.keeper.counts.waitsForRoom == 1 && kept.keeper.counts.waiting == 0)
         for count in 0..<200 { _ = try kept.registry.apply([put("m\(count)")]) }
         #expect(kept.keeper.counts.waiting <= 50)
-        // What was given up waits all the same.
+        // The discarded journal records still count as pending.
         #expect(!kept.keeper.hasRoom)
         try await kept.keeper.settle()
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
-    @Test("Removals that others tell of take no more room than entries while nothing can be written")
+    @Test("Replicated deletes respect the journal limit while nothing is written")
     func removals() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) {
@@ -172,16 +172,16 @@ struct KeeperTests {
         #expect(kept.content.tombstones.count == 500)
     }
 
-    @Test("A sync that fails: everything is written anew, whatever the system holds for written")
+    @Test("A failed sync causes a full rewrite")
     func failedSync() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
         for name in ["a", "b", "c"] { try await kept.writer.apply([put(name)]) }
         let lease = try await kept.writer.grantLease(id: nil, milliseconds: 5000)
         try kept.keeper.disk.withLock { disk in
-            // What the disk did not take.
+            // Simulate writes that never reached the disk.
             try disk.file?.database.execute("DELETE FROM entries; DELETE FROM leases")
-            // No disk is behind it: each sync fails.
+            // Syncing /dev/null always fails.
             disk.log = OpenFile("/dev/null", creating: false)
         }
         kept.keeper.syncLog()
@@ -195,7 +195,7 @@ struct KeeperTests {
         #expect(again.content.entries.count == 3 && again.registry.lease(lease.id) != nil)
     }
 
-    @Test("A log that cannot be synced because it is not there is a failure")
+    @Test("A missing WAL is a disk failure")
     func logGone() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -209,7 +209,7 @@ struct KeeperTests {
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
-    @Test("Equal puts take no revision that is not reserved while the disk fails")
+    @Test("Unchanged-value puts use only reserved revisions while the disk is failing")
     func numbers() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) {
@@ -231,7 +231,7 @@ struct KeeperTests {
         var taken = 0
         while taken < 1000, (try? kept.registry.apply([leased])) != nil { taken += 1 }
         #expect(taken > 100 && kept.registry.revision == reserved - 20)
-        // Heartbeats take none, and expiry has those that are left.
+        // Heartbeats use no revisions, and expiry can use the remaining ones.
         try await kept.writer.renew(namespace: .default, id: "1")
         kept.clock.advance(milliseconds: 10_000)
         #expect(kept.registry.expireDue() != nil)
@@ -243,7 +243,7 @@ struct KeeperTests {
         #expect(try Kept(try directory.copy()).start.facts.reserved > kept.registry.revision)
     }
 
-    @Test("A program that reads the file lets the log grow: it is told of, and ends with it")
+    @Test("An external reader makes the WAL grow, with a warning, until it finishes")
     func longLog() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) { $0.logBytesMax = 50_000 }
@@ -255,7 +255,7 @@ struct KeeperTests {
             for count in 0..<80 {
                 try await kept.writer.apply([put("k\(count)", [UInt8](repeating: byte, count: 6000))])
             }
-            // The log is copied after a group, before the next one begins.
+            // The checkpoint runs between groups, so wait for one more.
             try await kept.keeper.settle()
         }
         try await write(1)
@@ -268,7 +268,7 @@ struct KeeperTests {
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
-    @Test("The end: what is left is written, the log is gone, and later writes are refused", .timeLimit(.minutes(1)))
+    @Test("Shutdown writes pending changes, removes the WAL and rejects later writes", .timeLimit(.minutes(1)))
     func end() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -281,7 +281,7 @@ struct KeeperTests {
         #expect(try Kept(try directory.copy()).content == kept.content)
     }
 
-    @Test("What nobody waits for is written all the same", .timeLimit(.minutes(1)))
+    @Test("Changes that no caller waits for are written in the background", .timeLimit(.minutes(1)))
     func background() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) { $0.syncPause = .milliseconds(200) }

@@ -6,9 +6,9 @@ import Testing
 @testable import Persistence
 @testable import RegistryStore
 
-@Suite("A registry comes back after a restart")
+@Suite("Restoring the registry after a restart")
 struct RestartTests {
-    @Test("Everything that was written is there again, in every namespace and form")
+    @Test("Entries of every kind and namespace survive a restart")
     func everything() async throws {
         let directory = try TemporaryDirectory()
         let before: KeptContent
@@ -49,7 +49,7 @@ struct RestartTests {
         #expect(again.registry.keys(of: LeaseID(77)).map(\.key) == [key("l1"), key("l2")])
     }
 
-    @Test("Many entries are read from both ends", arguments: [0, 1])
+    @Test("A large table is read from both ends", arguments: [0, 1])
     func many(turned: Int) throws {
         let directory = try TemporaryDirectory()
         let before: KeptContent
@@ -86,7 +86,7 @@ struct RestartTests {
         #expect(Set(again.content.entries).isSubset(of: before.entries))
     }
 
-    @Test("Leases are their tenants' after a restart, those without keys too")
+    @Test("Leases keep their namespace across a restart, even without keys")
     func leasesOfTenants() async throws {
         let directory = try TemporaryDirectory()
         let team = Namespace("team")
@@ -106,7 +106,7 @@ struct RestartTests {
         #expect(again.registry.leases(in: team) == [LeaseID(5), LeaseID(7)])
         #expect(again.registry.leases(in: .default) == [LeaseID(6), LeaseID(8)])
 
-        // A version that knows no tenants writes the leases and leaves their tenants as they were.
+        // Simulate an older version, which updates `leases` but not `lease_tenants`.
         let older = try directory.copy()
         do {
             let database = try SQLiteDatabase(path: older.file, creating: false)
@@ -121,7 +121,7 @@ struct RestartTests {
         #expect(upgraded.registry.lease(LeaseID(5), in: .default)?.lengthMilliseconds == 9_000)
     }
 
-    @Test("What comes later wins over what was kept, whatever the clocks say")
+    @Test("New writes win over restored ones even if the wall clock went back")
     func clockGoesBack() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
@@ -135,7 +135,7 @@ struct RestartTests {
         let again = try Kept(try directory.copy(), origin: 6, clock: clock)
         let old = try #require(again.registry.entry(namespace: .default, key: key("a"))).version
         try await again.writer.apply([
-            // The new key first: a write over the old one would move the clock on.
+            // Write the new key first, because overwriting the old one would advance the clock.
             .put(namespace: .default, key: key("b"), value: .bytes([2]), lease: .permanent),
             .put(namespace: .default, key: key("a"), value: .bytes([2]), lease: .permanent),
         ])
@@ -146,7 +146,7 @@ struct RestartTests {
         #expect(!again.registry.context().contains(origin: 5, sequence: 2))
     }
 
-    @Test("A lease has its whole length again, and ends when nobody renews it")
+    @Test("A restored lease gets its full duration and expires unless it is renewed")
     func leases() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
@@ -173,7 +173,7 @@ struct RestartTests {
         #expect(last.content.entries.isEmpty && last.content.tombstones.count == 1)
     }
 
-    @Test("Equal puts use revisions up, and more are reserved")
+    @Test("Unchanged-value puts use up revisions, and more are reserved")
     func equalPuts() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory) {
@@ -191,7 +191,7 @@ struct RestartTests {
         #expect(again.start.facts.node == "a" && again.start.facts.layout == Kept.layout)
     }
 
-    @Test("A node with another name counts its old leases, under new versions")
+    @Test("A renamed node takes ownership of its old leases with new versions")
     func renamed() async throws {
         let directory = try TemporaryDirectory()
         let old: Version
@@ -212,7 +212,7 @@ struct RestartTests {
         #expect(try Kept(try second.copy(), node: "b").content == again.content)
     }
 
-    @Test("Other nodes' operations, their leases and what is known of them come back")
+    @Test("Replicated operations, their leases and the causal context survive a restart")
     func merged() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
@@ -239,7 +239,7 @@ struct RestartTests {
         #expect(again.content.tombstones.map(\.key) == [key("gone")])
     }
 
-    @Test("Tombstones go when their time is over, and the floor stays")
+    @Test("Tombstones expire across a restart, and their floor is preserved")
     func tombstones() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
@@ -253,7 +253,7 @@ struct RestartTests {
         clock.advance(milliseconds: 6_000)
         let middle = try Kept(try directory.copy(), clock: clock, limits: limits)
         #expect(middle.content.tombstones.count == 1)
-        // The age counts on from before the restart.
+        // The tombstone's age includes the time before the restart.
         clock.advance(milliseconds: 5_000)
         _ = middle.registry.expireDue()
         #expect(middle.content.tombstones.isEmpty)
@@ -293,7 +293,7 @@ struct RestartTests {
         #expect(again.content.entries.map(\.key) == [key("b")] && again.content.tombstones.isEmpty)
     }
 
-    @Test("A node that was away for longer than tombstones are kept knows it after a restart")
+    @Test("A node isolated for longer than the tombstone retention detects it after a restart")
     func aloneTooLong() async throws {
         let directory = try TemporaryDirectory()
         let clock = VirtualClock()
@@ -307,7 +307,7 @@ struct RestartTests {
         #expect(try Kept(try directory.copy(), clock: clock).registry.takeIsolation() != nil)
     }
 
-    @Test("Ids that two keys claim belong to who had them")
+    @Test("An ID claimed by two keys keeps its holder across a restart")
     func claimedIDs() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -324,7 +324,7 @@ struct RestartTests {
         #expect(again.registry.inconsistency == nil)
     }
 
-    @Test("Who gets an id after its holder went is the same after a restart")
+    @Test("An ID that passed to another key stays with it across a restart")
     func idGoesOn() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)

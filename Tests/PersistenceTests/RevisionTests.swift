@@ -5,13 +5,13 @@ import Testing
 @testable import Persistence
 @testable import RegistryStore
 
-@Suite("Revisions go on over restarts")
+@Suite("Revisions across restarts")
 struct RevisionTests {
     private static func put(_ name: String, _ value: UInt8, lease: LeaseRequest = .permanent) -> Intent {
         .put(namespace: .default, key: key(name), value: .bytes([value]), lease: lease)
     }
 
-    /// What a client is told that watches everything from a revision on.
+    /// Returns the events that a watch on all keys receives after `revision`.
     private static func told(_ registry: Registry, after revision: Int64) throws -> [String] {
         func text(_ entry: Entry?) -> String {
             guard let entry else { return "-" }
@@ -25,7 +25,7 @@ struct RevisionTests {
         }
     }
 
-    @Test("Whatever happened, entries and history are those of before", arguments: 0..<12 * SeededRandom.effort)
+    @Test("The history and revision survive clean restarts after random operations", arguments: 0..<12 * SeededRandom.effort)
     func history(round: Int) async throws {
         var random = SeededRandom(test: "history over restarts \(round)")
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
@@ -66,14 +66,14 @@ struct RevisionTests {
         }
     }
 
-    @Test("After a crash clients go on that were told what is kept, and the others read anew")
+    @Test("After a crash, watches resume from persisted revisions but not from lost ones")
     func crash() async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let kept = try Kept(directory, clock: clock)
         try await kept.writer.apply([Self.put("a", 1)])
         let last = try await kept.writer.apply([Self.put("a", 2)]).revision
         let crashed = try directory.copy()
-        // Seen by whoever watches, and lost.
+        // Watchers see this write, but the crash loses it.
         let lost = try kept.registry.apply([Self.put("a", 3)]).revision
         let again = try Kept(crashed, clock: clock).registry
         let entry = try #require(again.entry(namespace: .default, key: key("a")))
@@ -85,7 +85,7 @@ struct RevisionTests {
         #expect(again.revision > lost && again.canFollow(fromRevision: again.revision + 1))
     }
 
-    @Test("A backup that is put back does not make numbers mean something else", arguments: [false, true])
+    @Test("Restoring a backup does not cause revisions to be reused", arguments: [false, true])
     func backup(hasItsTimes: Bool) async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         func live(_ value: UInt8) async throws -> Int64 {
@@ -99,7 +99,7 @@ struct RevisionTests {
         #expect(try await live(2) == first + 1)
         let later = try await live(3)
         #expect(later == first + 2)
-        // In the very same file, as `cp` does it.
+        // Overwrite the file in place, as `cp` does, so that the inode stays the same.
         let file = try FileHandle(forWritingTo: URL(fileURLWithPath: directory.file))
         try file.truncate(atOffset: 0)
         try file.write(contentsOf: backup)
@@ -113,7 +113,7 @@ struct RevisionTests {
         #expect(registry.revision > later)
     }
 
-    @Test("A damaged file is a compaction: everybody reads anew")
+    @Test("A damaged file acts as a compaction, so all watchers must resync")
     func damage() async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let last: Int64
@@ -129,7 +129,7 @@ struct RevisionTests {
         #expect(throws: RegistryError.self) { try again.registry.changes(after: last) }
     }
 
-    @Test("Another registry's file in the place of this one's brings no history")
+    @Test("Replacing the database with another registry's does not import its history")
     func foreignFile() async throws {
         let (directory, other, clock) = (try TemporaryDirectory(), try TemporaryDirectory(), VirtualClock())
         do {
@@ -158,7 +158,7 @@ struct RevisionTests {
         #expect(try Self.told(again, after: start) == told && again.revision == last)
     }
 
-    @Test("In a cluster a node goes on with its mark until it has chosen one anew", arguments: [false, true])
+    @Test("A cluster node keeps its revision mark after a restart", arguments: [false, true])
     func marked(isCrash: Bool) async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         let crashed: TemporaryDirectory
@@ -175,7 +175,7 @@ struct RevisionTests {
         }
     }
 
-    @Test("Equal puts, which write no entry, keep their revisions when the history forgets them")
+    @Test("Unchanged-value puts keep their revisions after the history is pruned")
     func equalPuts() async throws {
         let (directory, clock) = (try TemporaryDirectory(), VirtualClock())
         var limits = RegistryLimits()
@@ -201,7 +201,7 @@ struct RevisionTests {
         #expect(found == expected)
     }
 
-    @Test("Doors' notes are there again, and forgotten ones are not")
+    @Test("API notes survive a restart, and deleted ones stay deleted")
     func notes() async throws {
         let directory = try TemporaryDirectory()
         let kept = try Kept(directory)
@@ -213,7 +213,7 @@ struct RevisionTests {
         #expect(try Kept(try directory.copy()).keeper.keptNotes == [[0, 0]: [0], [2, 0]: [9]])
     }
 
-    @Test("A file of the first format is opened: revisions go on above all that it has reserved")
+    @Test("A format 1 file is upgraded, and revisions continue above its reservation")
     func firstFormat() async throws {
         let directory = try TemporaryDirectory()
         let version = Version(hlc: 1 << 40, kind: .write, origin: 7, sequence: 1)

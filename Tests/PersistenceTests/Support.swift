@@ -7,7 +7,7 @@ import Synchronization
 @testable import Persistence
 @testable import RegistryStore
 
-/// A directory that is there as long as the object.
+/// A temporary directory that is removed when this object is released.
 final class TemporaryDirectory: Sendable {
     let path: String
 
@@ -20,11 +20,11 @@ final class TemporaryDirectory: Sendable {
 
     var file: String { path + "/registry.db" }
 
-    /// The files as a crash would leave them now.
+    /// Copies the database files as a crash would leave them now.
     func copy() throws -> TemporaryDirectory {
         let other = try TemporaryDirectory()
         for name in try FileManager.default.contentsOfDirectory(atPath: path) where name.hasPrefix("registry.db") {
-            // The index of the log is memory that processes share; one that crashed leaves what is of no use.
+            // The WAL index is shared memory, which is useless after a crash.
             if name.hasSuffix("-shm") { continue }
             try FileManager.default.copyItem(atPath: path + "/" + name, toPath: other.path + "/" + name)
         }
@@ -36,7 +36,7 @@ final class TemporaryDirectory: Sendable {
     }
 }
 
-/// A registry that is kept in a directory.
+/// A registry with its persister, opened on a temporary directory.
 struct Kept {
     let registry: Registry
     let keeper: RegistryKeeper
@@ -66,7 +66,7 @@ struct Kept {
 
     var writer: KeptWriter { KeptWriter(registry: registry, durability: keeper) }
 
-    /// What would be kept now.
+    /// The registry's current content, in the form in which it is persisted.
     var content: KeptContent { registry.keptContent() }
 }
 

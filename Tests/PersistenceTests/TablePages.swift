@@ -1,17 +1,17 @@
 import Foundation
 
-/// The tree of pages in which SQLite keeps a table without row ids. How many levels it has depends on how long the rows
-/// are, and these differ from run to run by a few octets.
+/// The B-tree of an SQLite WITHOUT ROWID table. Its depth depends on row lengths, which vary by a few bytes between
+/// runs.
 struct TablePages {
     private static let pageSize = 4096
-    /// The kind of a page that has others below it; where it says how many cells it has, which page comes after the
-    /// last one, and where they are.
+    /// The page type of an interior page, then the offsets of the cell count, the rightmost child pointer and the cell
+    /// pointer array.
     private static let (inner, cellCount, rightmost, cells): (UInt8, Int, Int, Int) = (2, 3, 8, 12)
 
     var file: Data
     let root: Int
 
-    /// The page before the row of a cell.
+    /// Returns the left child page of a cell.
     func child(_ cell: Int, of page: Int) -> Int { integer(at: place(ofCell: cell, in: page), octets: 4) }
 
     mutating func setChild(_ cell: Int, of page: Int, to other: Int) {
@@ -19,7 +19,7 @@ struct TablePages {
         for octet in 0..<4 { file[place + octet] = UInt8(truncatingIfNeeded: other >> (24 - 8 * octet)) }
     }
 
-    /// The page above the first rows. It has several cells, as the root need not.
+    /// The parent of the first leaf page. Unlike the root, it is sure to have several cells.
     var parentOfFirstLeaf: Int {
         var page = root
         while isInner(child(0, of: page)) { page = child(0, of: page) }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Publishing
 
-@Suite("Devices in a Consul", .timeLimit(.minutes(1)))
+@Suite("Publishing SSDP devices to Consul", .timeLimit(.minutes(1)))
 struct DeviceTargetTests {
     private static func service(_ device: String, _ address: String) -> PublishedService {
         PublishedService(service: "api", id: "\(device):api", address: address, port: 80, attributes: ["urn": "u"])
@@ -23,7 +23,7 @@ struct DeviceTargetTests {
             + #""DeregisterCriticalServiceAfter":"5m"}}"#
     }
 
-    @Test("Each is a node, and the agent has one of each service as long as there is one")
+    @Test("Each device is a node, and the agent has one instance of each service while any remains")
     func devices() async throws {
         try await NotingServer.run { server, origin in
             let target = DeviceTarget(ConsulTarget(TargetServer(origin)), datacenter: "dc1")

@@ -4,21 +4,21 @@ import NIOHTTP1
 import NIOPosix
 import Synchronization
 
-/// An HTTP server that notes what it is asked, and answers as a test says.
+/// An HTTP server that records requests and returns scripted responses.
 final class NotingServer: Sendable {
     typealias Answer = (status: Int, body: String)
 
     private let noted = Mutex<[String]>([])
     private let answers: Mutex<[String: Answer]>
 
-    /// `METHOD TARGET BODY` of each request, in their order.
+    /// The `METHOD TARGET BODY` of each request, in order.
     var heard: [String] { noted.withLock { $0 } }
 
     private init(_ answers: [String: Answer]) { self.answers = Mutex(answers) }
 
     func answer(_ request: String, _ answer: Answer) { answers.withLock { $0[request] = answer } }
 
-    /// - Parameter answers: by `METHOD TARGET`; all else is answered with 200 and an empty object.
+    /// - Parameter answers: The responses by `METHOD TARGET`. Other requests get 200 and an empty object.
     static func run(
         _ answers: [String: Answer] = [:], _ body: (NotingServer, HTTPOrigin) async throws -> Void
     ) async throws {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Publishing
 
-@Suite("What is left to be written")
+@Suite("PublisherCore")
 struct PublisherCoreTests {
     private func service(_ name: String, _ id: String, port: Int = 80, lease: Int? = nil) -> PublishedService {
         var service = PublishedService(service: name, id: id, address: "10.0.0.1", port: port)
@@ -13,7 +13,7 @@ struct PublisherCoreTests {
         return service
     }
 
-    /// Does all that is left, and returns it in words.
+    /// Completes all pending steps and returns them as strings.
     private func settle(_ core: inout PublisherCore, lease: Int? = nil, now: Int64 = 0) -> [String] {
         core.steps(now: now).map { step in
             core.done(step, lease: lease, now: now)
@@ -25,7 +25,7 @@ struct PublisherCoreTests {
         }
     }
 
-    @Test("Each is written once, again when it changes, and taken out when it has gone", arguments: [true, false])
+    @Test("A service is registered once, again when it changes, and deregistered when it is gone", arguments: [true, false])
     func differences(_ knowsByIDAlone: Bool) {
         var core = PublisherCore(knowsByIDAlone: knowsByIDAlone)
         #expect(settle(&core).isEmpty)
@@ -33,7 +33,7 @@ struct PublisherCoreTests {
         #expect(settle(&core) == ["+a/1:80", "+b/2:80"])
         core.want([service("a", "1", port: 81), service("c", "3")])
         #expect(settle(&core) == ["+a/1:81", "+c/3:80", "-b/2"])
-        // Where the id says all, the new service takes the place of the old one.
+        // If IDs are global, the new service replaces the old one.
         core.want([service("d", "1", port: 81), service("c", "3")])
         #expect(settle(&core) == (knowsByIDAlone ? ["+d/1:81"] : ["+d/1:81", "-a/1"]))
         core.doubt()
@@ -45,7 +45,7 @@ struct PublisherCoreTests {
         #expect(settle(&core).count { $0.hasPrefix("+") } == (knowsByIDAlone ? 1 : 2))
     }
 
-    @Test("A service with another check begins anew")
+    @Test("A service whose check changes is deregistered and registered again")
     func checks() {
         var core = PublisherCore(knowsByIDAlone: true)
         var web = service("a", "1")
@@ -74,7 +74,7 @@ struct PublisherCoreTests {
         #expect(settle(&core, now: 100 + 2 * due) == ["=a/1"])
     }
 
-    @Test("What was refused keeps nothing else waiting, and is tried again when it changes, or much later")
+    @Test("A rejected service does not block others and is retried when it changes or after ten minutes")
     func refusals() {
         var core = PublisherCore(knowsByIDAlone: true)
         core.want([service("a", "1"), service("b", "2")])
@@ -86,16 +86,16 @@ struct PublisherCoreTests {
         core.want([service("a", "1", port: 81), service("b", "2", port: 9)])
         #expect(settle(&core, now: 599_999).isEmpty)
         #expect(settle(&core, now: 600_000) == ["+b/2:9"])
-        // Nobody asks for ever to be rid of something.
+        // A rejected deregistration is not retried.
         core.want([])
         core.refused(.deregister(service("a", "1")), now: 0)
         #expect(settle(&core) == ["-b/2"])
     }
 }
 
-@Suite("Services on their way to a registry", .timeLimit(.minutes(1)))
+@Suite("Publisher", .timeLimit(.minutes(1)))
 struct PublisherTests {
-    /// Lists what a test says, and again when that changes.
+    /// A source that reports each list that the test sends.
     private final class Source: CatalogSource {
         private let (lists, tell) = AsyncStream.makeStream(of: [String].self)
 
@@ -133,7 +133,7 @@ struct PublisherTests {
 
     private static func put(_ id: String) -> String { "PUT /v2/keys/p/web/\(id) value=%5B%3A%3A1%5D%3A80" }
 
-    @Test("A registry that was away gets everything, also what it had")
+    @Test("After an outage, everything is written to the registry again")
     func away() async throws {
         try await run { source, server in
             source.list("a")
@@ -148,7 +148,7 @@ struct PublisherTests {
         }
     }
 
-    @Test("What earlier runs left is removed after a list, and nothing that is listed")
+    @Test("Stale registrations are removed after a listing, and listed ones are not")
     func leftovers() async throws {
         var rules = Publisher.Rules()
         rules.leftovers = { _ in { service, id in service == "web" && id != "other" } }

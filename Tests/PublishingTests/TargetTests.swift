@@ -4,7 +4,7 @@ import Testing
 
 @testable import Publishing
 
-@Suite("Registries that are written to", .timeLimit(.minutes(1)))
+@Suite("Registry targets", .timeLimit(.minutes(1)))
 struct TargetTests {
     private static let web: PublishedService = {
         var service = PublishedService(
@@ -18,7 +18,7 @@ struct TargetTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let address: String
         let greeting, registration, refreshing, deregistration: [String]
-        /// What lists the content, and what the answer is.
+        /// The request that lists registrations, and its response.
         let list, content: String
         var testDescription: String { address }
     }
@@ -63,7 +63,7 @@ struct TargetTests {
             content: #"{"instances":[{"id":"box:web:80","service_name":"web"}]}"#),
     ]
 
-    @Test("Each gets what it understands", arguments: cases)
+    @Test("Each target sends the requests that its registry expects", arguments: cases)
     func requests(_ known: Case) async throws {
         try await NotingServer.run([known.list: (200, known.content)]) { server, origin in
             let target = try TargetAddress(known.address).at(origin).target()
@@ -78,7 +78,7 @@ struct TargetTests {
         }
     }
 
-    @Test("What is gone is no fault, a refusal says why, and a busy server is asked again", arguments: cases)
+    @Test("A 404 on deregistration is ignored, a 400 is permanent, and a 503 is temporary", arguments: cases)
     func faults(_ known: Case) async throws {
         let (request, deletion) = (Self.head(known.registration), Self.head(known.deregistration))
         try await NotingServer.run([deletion: (404, ""), known.list: (404, "")]) { server, origin in
@@ -106,7 +106,7 @@ struct TargetTests {
         }
     }
 
-    @Test("A device is a node of Consul's catalogue")
+    @Test("A service with a node is registered in Consul's catalog")
     func node() async throws {
         let list = "GET /v1/catalog/node/d1"
         let content = #"{"Node":{},"Services":{"api":{"Service":"api"}}}"#
@@ -129,7 +129,7 @@ struct TargetTests {
         }
     }
 
-    @Test("A regdns that has lost an instance gets it again, and tells the lease that it gave")
+    @Test("The regdns target reports the granted lease and registers a lost instance again")
     func lost() async throws {
         let heartbeat = "PUT /api/v1/instances/box%3Aweb%3A80/heartbeat"
         try await NotingServer.run([heartbeat: (410, ""), "POST /api/v1/instances": (201, #"{"ttl":20}"#)]) {
@@ -142,7 +142,7 @@ struct TargetTests {
         }
     }
 
-    @Test("A regdns renews many by one request, and an earlier one is asked for each", arguments: [200, 404])
+    @Test("The regdns target batches heartbeats and falls back for older servers", arguments: [200, 404])
     func together(status: Int) async throws {
         let list = "POST /api/v1/heartbeats"
         try await NotingServer.run([list: (status, status == 200 ? #"{"renewed":1,"gone":["b"]}"# : "")]) {
@@ -155,10 +155,10 @@ struct TargetTests {
     }
 }
 
-@Suite("Addresses of registries")
+@Suite("Registry URLs")
 struct TargetAddressTests {
     @Test(
-        "They are read as Registrator's users write them",
+        "Registrator's URL formats are parsed",
         arguments: [
             ("consul:", "http://127.0.0.1:8500", "--http 127.0.0.1:8500"),
             ("consul://", "http://127.0.0.1:8500", "--http 127.0.0.1:8500"),
@@ -182,7 +182,7 @@ struct TargetAddressTests {
     }
 
     @Test(
-        "What is none says what to write",
+        "An invalid URL is rejected with a remedy",
         arguments: [
             "", "consul", "zookeeper://h/p", "skydns2://h", "skydns2://h/a/b", "consul://h:0", "consul://h:x",
             "consul://h?prefix=a", "consul-unix:", "consul-unix://run/s", "consulkv-unix:///run/s", "regdns://h/a",

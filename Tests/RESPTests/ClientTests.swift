@@ -6,7 +6,7 @@ import Testing
 
 @testable import RESP
 
-/// Connections to servers that behave as scripted; real ones are in RedisStoreTests.
+/// Tests connections to scripted servers. RedisStoreTests uses real ones.
 @Suite struct ClientTests {
     private static let master = "%1\r\n+role\r\n+master\r\n"
 
@@ -103,7 +103,7 @@ import Testing
         await connection.close()
     }
 
-    /// What says that it takes no writes is left for the next one.
+    /// The client moves to the next server after a `READONLY` error.
     @Test func aReplicaIsLeft() async throws {
         let replica = try await ScriptedServer {
             $0[0] == "HELLO" ? Self.master : "-READONLY You can't write against a read only replica.\r\n"

@@ -3,11 +3,11 @@ import RESP
 import RegdnsTestKit
 import Testing
 
-/// Replies from octets.
+/// Tests the reply parser.
 @Suite struct ReaderTests {
     static func text(_ text: String) -> RESPValue { .text(Array(text.utf8)) }
 
-    /// Everything that RESP2 and RESP3 have.
+    /// Every RESP2 and RESP3 type.
     static let replies: [(wire: String, value: RESPValue)] = [
         ("+OK\r\n", text("OK")),
         ("+\r\n", text("")),
@@ -30,7 +30,7 @@ import Testing
         ("|1\r\n+ttl\r\n:3\r\n*2\r\n:1\r\n|0\r\n:2\r\n", .array([.integer(1), .integer(2)])),
     ]
 
-    /// All that comes of octets which come in pieces.
+    /// Parses bytes that arrive in pieces of the given size.
     private func read(
         _ octets: [UInt8], pieces: Int = .max, _ limits: RESPLimits = RESPLimits()
     ) throws(RESPFault) -> [RESPValue] {
@@ -104,7 +104,7 @@ import Testing
         #expect(buffer.capacity < 1_000)
     }
 
-    /// Whatever comes: values or a fault, the same however it is cut, and never a trap.
+    /// Any input yields values or an error, regardless of how it is split, and never traps.
     @Test func anyOctetsAreReadOrRefused() throws {
         var random = SeededRandom(test: #function)
         var limits = RESPLimits()

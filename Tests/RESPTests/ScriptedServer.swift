@@ -3,11 +3,11 @@ import NIOPosix
 import RESP
 import Synchronization
 
-/// A server on a port of loopback that answers commands as a test says.
+/// A loopback server that replies to commands as the test specifies.
 final class ScriptedServer: Sendable {
     private let channel: any Channel
 
-    /// - Parameter answer: the octets for a command; nil: silence.
+    /// - Parameter answer: Returns the reply to a command, or nil to send nothing.
     init(_ answer: @escaping @Sendable (_ command: [String]) -> String?) async throws {
         channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in

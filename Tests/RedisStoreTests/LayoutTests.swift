@@ -5,13 +5,13 @@ import Testing
 
 @testable import RedisStore
 
-/// Keys and values as Amalgam8's registry has them.
+/// Tests the key and value formats of Amalgam8's registry.
 @Suite struct LayoutTests {
     @Test(arguments: [
         ("reg:ns:default:inst:ab12", "default", "ab12"), ("reg:ns::inst:x", "", "x"),
         ("reg:ns:a:b:inst:CART:i-1", "a:b", "CART:i-1"), ("reg:ns:a:inst:b:inst:c", "a", "b:inst:c"),
         ("reg:ns:ü*:inst:é", "ü*", "é"),
-        // Code points that are one character with the colon before or after them.
+        // Code points that combine with an adjacent colon into one character.
         ("reg:ns:a:inst:\u{301}x", "a", "\u{301}x"), ("reg:ns:a\u{600}:inst:x", "a\u{600}", "x"),
     ])
     func aKeyNamesNamespaceAndID(text: String, namespace: String, id: String) throws {
@@ -156,7 +156,7 @@ import Testing
         #expect(deadlines.take(now: 1_100) == [a])
         #expect(deadlines.take(now: 1_100) == [])
         #expect(Set(deadlines.take(now: 8_000)) == [b, c])
-        // Already over: with the next look.
+        // A deadline in the past is returned by the next call.
         deadlines.add(a, at: 0)
         #expect(deadlines.take(now: 8_100) == [a])
         #expect(deadlines.take(now: 10_000_000_000) == [])

@@ -7,7 +7,7 @@ import Testing
 @testable import RESP
 @testable import RedisStore
 
-/// Redis that goes away and comes back, that asks who calls, that speaks TLS, and that moves.
+/// Tests Redis outages, authentication, TLS and failover.
 @Suite struct OutageTests {
     @Test func theCopyGoesOnWithoutRedis() async throws {
         let redis = try await RedisProcess(["appendonly yes", "appendfsync always"])
@@ -25,7 +25,7 @@ import Testing
             if case .unavailable(let reason, _) = $0 as? RegistryError { reason.contains("Redis") } else { false }
         }
         await #expect(throws: RegistryError.self) { try await fixture.store.renew(namespace: .default, id: "a") }
-        // Nobody could have renewed it.
+        // The lease cannot be renewed during the outage, so the instance must stay.
         try await fixture.until("the time of a lease") {
             fixture.entry("a").flatMap { fixture.registry.leaseInfo(of: $0) }?.remainingMilliseconds == 0
         }
@@ -106,14 +106,14 @@ import Testing
                 "sentinel monitor registry 127.0.0.1 \(master.port) 1", "sentinel down-after-milliseconds registry 500",
                 "sentinel failover-timeout registry 3000",
             ], isSentinel: true)
-        // Neither is a master, which a greeting would ask for.
+        // Neither is a master, so skip the handshake that checks the role.
         let (watching, copy) = (try await sentinel.probe(isSentinel: true), try await replica.probe(isSentinel: true))
         let fixture = try RedisFixture(.sentinels([sentinel.server], master: "registry"))
         try await fixture.untilLive()
         #expect(fixture.store.status.endpoint == master.server.description)
         try await fixture.store.apply([fixture.registration("s", "a", lease: .permanent)])
         try await fixture.until("a replica that follows") {
-            // Names and values by turns.
+            // The reply alternates field names and values.
             let facts = try await watching.call("SENTINEL replicas registry").elements?.first?.elements ?? []
             let copied = try await copy.call("DBSIZE")
             return facts.map(\.string).contains("ok") && copied == .integer(1)

@@ -9,7 +9,7 @@ import Testing
 @testable import RESP
 @testable import RedisStore
 
-/// A store that follows Redis, with the registry that is its copy.
+/// A store that mirrors Redis, and its registry.
 final class RedisFixture: Sendable {
     let registry: Registry
     let store: RedisStore
@@ -46,7 +46,7 @@ final class RedisFixture: Sendable {
 
     deinit { task.cancel() }
 
-    /// What an HTTP door wishes when an instance is registered.
+    /// Returns the intent that the HTTP API creates for a registration.
     func registration(
         _ service: String, _ id: String, in namespace: Namespace = .default, status: String = "UP",
         endpoint: String = "10.0.0.1:80", metadata: String? = nil, lease: LeaseRequest = .own(milliseconds: 30_000),
@@ -70,7 +70,7 @@ final class RedisFixture: Sendable {
         registry.entry(namespace: namespace, id: id)
     }
 
-    /// Waits until something holds; fails the test when it does not in time.
+    /// Polls until the condition holds, and fails the test on timeout.
     func until(
         _ what: String, within patience: Duration = .seconds(60), sourceLocation: SourceLocation = #_sourceLocation,
         _ condition: () async throws -> Bool

@@ -6,7 +6,7 @@ import Testing
 
 @testable import RESP
 
-/// A real Redis with a folder of its own; killed when the test lets go of it.
+/// A real Redis server with its own directory. It is killed when the object is released.
 final class RedisProcess: Sendable {
     let port: Int
     let directory: URL
@@ -14,8 +14,8 @@ final class RedisProcess: Sendable {
     private let process = Mutex<ChildProcess?>(nil)
 
     /// - Parameters:
-    ///   - settings: as lines of redis.conf, without the port that clients use.
-    ///   - isSentinel: whether it watches others.
+    ///   - settings: Lines of redis.conf, excluding the client port.
+    ///   - isSentinel: Whether to run as a Sentinel.
     init(_ settings: [String] = [], port: Int? = nil, isSecure: Bool = false, isSentinel: Bool = false) async throws {
         if let port { self.port = port } else { self.port = try await FreePorts.take(1)[0] }
         directory = FileManager.default.temporaryDirectory.appending(path: "regdns-redis-\(UUID().uuidString)")
@@ -45,21 +45,21 @@ final class RedisProcess: Sendable {
     func pause() { process.withLock { $0?.signal(SIGSTOP) } }
     func resume() { process.withLock { $0?.signal(SIGCONT) } }
 
-    /// Ends it at once, as a power cut would.
+    /// Kills the process with SIGKILL.
     func kill() async throws {
         let process = process.withLock { $0.take() }
         process?.signal(SIGKILL)
         _ = try await process?.end()
     }
 
-    /// Talks to it past the store under test, as soon as it answers.
+    /// Returns a direct client that bypasses the store under test, once the server responds.
     func probe(
         credentials: RESPConfiguration.Credentials? = nil, isSentinel: Bool = false,
         secure: (@Sendable (any Channel, String) throws -> Void)? = nil
     ) async throws -> RedisProbe {
         var configuration = RESPConfiguration(place: .servers([server]), credentials: credentials)
         configuration.secure = secure
-        // A loaded machine is no error here.
+        // Allow for a heavily loaded machine.
         configuration.connectTimeout = .seconds(20)
         configuration.silenceMax = .seconds(20)
         let until = ContinuousClock.now + .seconds(60)
@@ -86,11 +86,11 @@ struct RedisProbe: Sendable {
 
     func get(_ key: String) async throws -> String? { try await call("GET", key).string }
 
-    /// Milliseconds; -1 without an expiry, -2 without a key.
+    /// Returns the TTL in milliseconds: -1 for no expiry, or -2 for a missing key.
     func timeToLive(_ key: String) async throws -> Int64? { try await call("PTTL", key).number }
 }
 
-/// Writes as Amalgam8's registry does: value and expiry by two commands, renewals by reading, changing and writing.
+/// Writes like Amalgam8's registry: the value and the expiry as two commands, and updates as read-modify-write.
 struct GoWriter: Sendable {
     let probe: RedisProbe
 
@@ -109,7 +109,7 @@ struct GoWriter: Sendable {
         if let seconds { try await probe.call("EXPIRE", key, "\(seconds)") }
     }
 
-    /// False when there is no such instance.
+    /// Returns false if the instance does not exist.
     func setStatus(_ key: String, _ status: String, seconds: Int) async throws -> Bool {
         guard let value = try await probe.get(key) else { return false }
         let changed = value.replacing(/"Status":"[A-Z_]*"/, with: "\"Status\":\"\(status)\"")

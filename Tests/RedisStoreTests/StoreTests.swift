@@ -6,7 +6,7 @@ import Testing
 @testable import RESP
 @testable import RedisStore
 
-/// A real Redis, alone and beside a registry of Amalgam8.
+/// Tests with a real Redis, both alone and shared with an Amalgam8 registry.
 @Suite struct StoreTests {
     private static let key = "reg:ns:default:inst:a"
 
@@ -42,7 +42,7 @@ import Testing
         try await fixture.store.apply([fixture.registration("s", "a")])
         try await fixture.store.apply([fixture.deletion("s", "a"), fixture.registration("t", "a")])
         #expect(fixture.registry.serviceNames(namespace: .default) == ["t"])
-        // Who has gone meanwhile does not come back by such a write.
+        // Such a write does not revive an instance that was deleted in the meantime.
         try await redis.probe().call("DEL", Self.key)
         await #expect(throws: RegistryError.self) {
             try await fixture.store.apply([fixture.deletion("t", "a"), fixture.registration("u", "a")])
@@ -50,7 +50,7 @@ import Testing
         #expect(fixture.entry("a") == nil)
     }
 
-    /// As Eureka's door changes instances: from a version, with the lease that there is.
+    /// Updates the way the Eureka API does: conditional on a version, and keeping the lease.
     @Test func aChangeOfAnOldVersionIsRefused() async throws {
         let redis = try await RedisProcess()
         let (fixture, probe) = (try await RedisFixture(redis) { $0.timings.scan = 600_000 }, try await redis.probe())
@@ -61,7 +61,7 @@ import Testing
                 fixture.registration("s", "a", status: status, lease: .keep, preconditions: [.modRevision(version)])
             ])
         }
-        // A renewal makes no other version.
+        // A renewal does not change the version.
         try await fixture.store.renew(namespace: .default, id: "a")
         try await change("STARTING", of: version)
         #expect(try #require(try await probe.timeToLive(Self.key)) > 40_000)
@@ -83,7 +83,7 @@ import Testing
         #expect(try await redis.probe().get("reg:ns:default:def:a%3Ainst%3Ab") == String(decoding: text, as: UTF8.self))
         #expect(try await here.store.apply([put]).changes.isEmpty)
 
-        // Asked for by name, or read with all others.
+        // A definition can be read by name or found by a scan.
         try await there.store.seek(namespace: namespace, id: String(decoding: key, as: UTF8.self))
         #expect(there.registry.entry(namespace: namespace, key: key)?.storedValue == text)
         let late = try await RedisFixture(redis)
@@ -152,7 +152,7 @@ import Testing
         let redis = try await RedisProcess()
         let (fixture, probe) = (try await RedisFixture(redis), try await redis.probe())
         let go = GoWriter(probe: probe)
-        // This node has not heard of it: Redis has.
+        // The instance is in Redis but not yet in this node's mirror.
         try await go.put(Self.key, GoWriter.value("a", "s", seconds: 50), seconds: 5)
         try await fixture.store.renew(namespace: .default, id: "a")
         #expect((49_000...50_000).contains(try #require(try await probe.timeToLive(Self.key))))
@@ -176,7 +176,7 @@ import Testing
         }
     }
 
-    /// Two registries renew one instance without a pause while a third changes it: every change stays.
+    /// Two registries renew one instance continuously while a third changes it, and no change is lost.
     @Test func renewalsOfTwoRegistriesKeepTheChangesOfAThird() async throws {
         let redis = try await RedisProcess()
         let (one, two, three) = (
@@ -191,7 +191,7 @@ import Testing
                             do throws(RegistryError) {
                                 try await store.renew(namespace: .default, id: "a")
                             } catch .unavailable {
-                                // It was changed under each attempt: a client tries again, as here.
+                                // Every attempt conflicted. Retry, as a client would.
                             }
                         }
                     }
@@ -201,14 +201,14 @@ import Testing
         }
         let probe = try await redis.probe()
         for number in 0..<100 {
-            // Every other one takes it out of service, where it does not run out.
+            // Every second change takes the instance out of service, so that it does not expire.
             let isOut = number % 2 == 1
             try await three.store.apply([
                 three.registration(
                     "s", "a", status: isOut ? "OUT_OF_SERVICE" : "UP", metadata: "\(number)",
                     lease: isOut ? .suspended(milliseconds: 30_000) : .own(milliseconds: 30_000))
             ])
-            // Renewals under way may have covered it for a moment.
+            // A concurrent renewal may overwrite the change briefly.
             try await three.until("change \(number)") {
                 let value = try await probe.get(Self.key) ?? ""
                 let stays = try await probe.timeToLive(Self.key) == -1
@@ -224,7 +224,7 @@ import Testing
         }
     }
 
-    // MARK: Others
+    // MARK: Other writers
 
     @Test func whatAnotherNodeRegisteredIsFound() async throws {
         let redis = try await RedisProcess()
@@ -254,7 +254,7 @@ import Testing
         try await probe.call("DEL", Self.key)
         try await fixture.until("a removal") { fixture.entry("a") == nil }
         #expect(fixture.registry.inconsistency == nil)
-        // What this node wrote is what Amalgam8 renews.
+        // Amalgam8 can update what this node wrote.
         try await fixture.store.apply([fixture.registration("s", "c")])
         #expect(try await go.setStatus("reg:ns:default:inst:c", "STARTING", seconds: 30))
         try await fixture.until("a status") { fixture.entry("c")?.instance?.status == "STARTING" }

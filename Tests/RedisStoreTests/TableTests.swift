@@ -5,7 +5,7 @@ import Testing
 
 @testable import RedisStore
 
-/// What answers do to the registry, whatever the order in which they are taken.
+/// Tests how replies update the registry, in any processing order.
 @Suite struct TableTests {
     private let clock = VirtualClock()
     private let registry: Registry

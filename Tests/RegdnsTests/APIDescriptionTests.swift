@@ -8,7 +8,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("The description of the API")
+@Suite("OpenAPI description")
 struct APIDescriptionTests {
     private let table: RouteTable<HTTPServer.Operation>
     private let router: Router
@@ -26,9 +26,9 @@ struct APIDescriptionTests {
         await router.respond(to: HTTPCall(method: .get, target: "/openapi.json", headers: headers))
     }
 
-    @Test("Its paths and methods are those that the server has, and its calls are called as in the metrics")
+    @Test("The described paths, methods and operation IDs match the server's routes and metric names")
     func routes() async throws {
-        // The dialects of other programs have descriptions of their own; `/` and what is below `/ui` is for people.
+        // The compatible APIs have their own descriptions, and `/` and `/ui` are web pages.
         let others = ["/ui", "/ui/", "/api/eureka/", "/eureka/", "/v1/", "/v2/", "/v2", "/version", "/health"]
         var served: [String: String] = [:]
         for (method, pattern, operation) in table.routes where pattern != "/" {
@@ -50,7 +50,7 @@ struct APIDescriptionTests {
         #expect(served == described)
     }
 
-    @Test("A copy that is still good is not sent again")
+    @Test("A request with a matching ETag returns 304")
     func copies() async throws {
         let tag = try #require(await ask().headers[FieldName("ETag")])
         for (known, status) in [(tag, 304), ("\"x\", \(tag)", 304), ("*", 304), ("\"x\"", 200), ("", 200)] {

@@ -10,10 +10,10 @@ import Tokens
 
 @testable import regdns
 
-/// Who requests act for by the settings and their files, also after SIGHUP.
-@Suite("Access")
+/// Tests how the settings and their files authenticate requests, including after SIGHUP.
+@Suite("Access control")
 struct AccessControlTests {
-    /// Made by another library: `Tests/Vectors/tokens.py`.
+    /// Tokens generated with an independent library by `Tests/Vectors/tokens.py`.
     private struct Vectors: Decodable {
         struct Token: Decodable {
             let title: String
@@ -29,7 +29,7 @@ struct AccessControlTests {
     private let vectors: Vectors
     private let folder: Folder
 
-    /// A folder that goes with the test.
+    /// A temporary directory that is deleted when the test ends.
     private final class Folder: Sendable {
         let url = FileManager.default.temporaryDirectory.appending(path: "regdns-access-\(UUID())")
 
@@ -58,7 +58,7 @@ struct AccessControlTests {
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
     }
 
-    /// The namespace of a token; nil when it is refused.
+    /// Returns the token's namespace, or nil if the token is rejected.
     private func namespace(_ control: AccessControl, _ token: String) -> Namespace? {
         guard case .now(.namespace(let namespace)) = control.authenticator.authenticate(.token(token)) else {
             return nil
@@ -66,7 +66,7 @@ struct AccessControlTests {
         return namespace
     }
 
-    @Test("Amalgam8's users may write their tokens as its manual does, others not")
+    @Test("The 'jwt.' token prefix is accepted only when the secret comes from Amalgam8's variable")
     func prefix() throws {
         let token = try "jwt." + vectors.token("HS256")
         let theirs = try control(["auth": ["jwt"]], ["A8_JWT_SECRET": vectors.secret])
@@ -105,7 +105,7 @@ struct AccessControlTests {
         #expect(throws: UserError.self) { try control(flags.merging([flag: [""]]) { $1 }) }
     }
 
-    @Test("Keys and the operators' token change with their files; a broken file leaves the old ones in use")
+    @Test("Keys and the operator token are reloaded from their files, and an invalid file keeps the old values")
     func reload() async throws {
         let keys = try folder.write("keys", #require(vectors.files["es256"]))
         let secret = try folder.write("secret", vectors.secret + "\r\n\n")
@@ -117,7 +117,7 @@ struct AccessControlTests {
         let (curve, shared, edwards) = try (
             vectors.token("ES256"), vectors.token("HS256"), vectors.token("EdDSA")
         )
-        // The second time it is remembered.
+        // The second lookup hits the cache.
         for _ in 0..<2 { #expect(namespace(control, curve) == Namespace("team")) }
         #expect(namespace(control, shared) == Namespace("team") && namespace(control, edwards) == nil)
         #expect(namespace(control, "first") == nil && namespace(control, "second") == Namespace("second"))
@@ -144,7 +144,7 @@ struct AccessControlTests {
     }
 
     @Test(
-        "Users are known on the HTTP port whatever the modes, and their tokens are no names of namespaces",
+        "Users authenticate over HTTP in every auth mode, and session tokens are not treated as namespace names",
         arguments: [["trusted"], ["none", "trusted"]])
     func users(modes: [String]) async throws {
         let lines = try ["a": [], "b": ["/app/"]].map { name, prefixes in
@@ -175,7 +175,7 @@ struct AccessControlTests {
     }
 
     @Test(
-        "A network has its addresses",
+        "A network contains only the addresses within its prefix",
         arguments: [
             ("10.0.0.0/8", "10.255.0.1", true), ("10.0.0.0/8", "11.0.0.1", false), ("10.1.0.0/15", "10.1.2.3", true),
             ("10.4.0.0/15", "10.6.0.0", false), ("0.0.0.0/0", "1.2.3.4", true), ("0.0.0.0/0", "::1", false),
@@ -187,7 +187,7 @@ struct AccessControlTests {
         #expect(network.contains(address) == isInside)
     }
 
-    @Test("Trusted proxies are those of the setting, else this machine", arguments: [true, false])
+    @Test("Trusted proxies come from the setting and default to loopback", arguments: [true, false])
     func proxies(isSet: Bool) throws {
         let control = try control(isSet ? ["trusted-proxies": ["10.0.0.0/8,::1"]] : [:])
         func believes(_ peer: String) -> Bool {
@@ -201,7 +201,7 @@ struct AccessControlTests {
     }
 
     @Test(
-        "Listeners beyond this machine are refused or warned of as long as nobody proves who he is",
+        "A non-loopback listener without verified authentication is rejected or causes a warning",
         arguments: [
             (["none"], "anyone on the network could change registrations"),
             (["none", "jwt"], "anyone on the network could change registrations"),
@@ -222,9 +222,9 @@ struct AccessControlTests {
         if let expected { #expect(texts.first?.contains(expected) == true, "\(texts)") }
     }
 
-    // MARK: The program
+    // MARK: End to end
 
-    @Test("Verbs send a token; the status tells of a file that broke")
+    @Test("Subcommands send the token, and the status reports an invalid secret file")
     func program() async throws {
         let secret = try folder.write("secret", vectors.secret)
         let operators = try folder.write("operators", "operators-token")

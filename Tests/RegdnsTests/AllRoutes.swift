@@ -10,7 +10,7 @@ import RegistryStore
 
 @testable import regdns
 
-/// The routes of the HTTP port, of all its doors.
+/// Builds a route table with every API on the HTTP port.
 enum AllRoutes {
     static func table(_ registry: Registry, _ clock: RegistryClock) throws -> RouteTable<HTTPServer.Operation> {
         let counters = HTTPCounters()
@@ -21,7 +21,7 @@ enum AllRoutes {
         ).addRoutes(to: &table)
         DefinitionsDoor(registry: registry, writer: registry).addRoutes(to: &table)
         OperationsDoor(registry: registry, build: .init(version: "1"), providers: .init()).addRoutes(to: &table)
-        // Who is told what is in ExplanationTests of the DNS.
+        // The explanations themselves are covered by the DNS server's `ExplanationTests`.
         LookupDoor { name, _, namespace, _ in
             .object([("name", .string(name)), ("of", .string(namespace.tenant))])
         }.addRoutes(to: &table)
@@ -49,12 +49,12 @@ enum AllRoutes {
         return table
     }
 
-    /// The sources that have doors, so that none is left out above.
+    /// The source files that add routes, used to check that `table` omits none.
     static let doors: Set<String> = [
         "Amalgam8Door.swift", "ClusterDoor.swift", "ConsulDoor.swift", "DashboardDoor.swift", "DefinitionsDoor.swift",
         "DescriptionDoor.swift", "EtcdOverHTTP.swift", "EurekaDoor.swift", "LookupDoor.swift", "OperationsDoor.swift",
         "SSDPDoor.swift", "TransferAPI.swift", "BackupAPI.swift",
-        // Passes those of its sources on.
+        // Forwards the routes of its sources.
         "CatalogsPart.swift",
     ]
 }

@@ -6,10 +6,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("a8registry, as Amalgam8's users type it")
+@Suite("a8registry emulation")
 struct Amalgam8ProgramTests {
     @Test(
-        "Flags are its variables",
+        "Flags map to A8_ variables",
         arguments: [
             ([], .serve([:])),
             (["--api_port", "80"], .serve(["A8_API_PORT": "80"])),
@@ -24,7 +24,7 @@ struct Amalgam8ProgramTests {
         #expect(try Amalgam8Program.read(arguments) == wish)
     }
 
-    @Test("What is no flag is refused by name", arguments: [["serve"], ["--apiport", "80"], ["--api_port"]])
+    @Test("An invalid argument is rejected with an error that names it", arguments: [["serve"], ["--apiport", "80"], ["--api_port"]])
     func refusals(_ arguments: [String]) throws {
         let error = #expect(throws: UserError.self) { try Amalgam8Program.read(arguments) }
         #expect(error?.description.contains(arguments.first ?? "?") == true)
@@ -39,7 +39,7 @@ struct Amalgam8ProgramTests {
         #expect(names.count > 20 && Set(names).isSubset(of: known), "\(Set(names).subtracting(known))")
     }
 
-    @Test("It serves on all addresses, and a flag wins over its variable")
+    @Test("The server listens on all addresses, and a flag overrides its variable")
     func serving() async throws {
         let own = ["REGDNS_DNS": "127.0.0.1:0", "REGDNS_ETCD": "off", "REGDNS_FORWARD": "off", "A8_DEFAULT_TTL": "20s"]
         let process = try await RegdnsProcess(

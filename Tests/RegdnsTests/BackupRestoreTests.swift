@@ -195,7 +195,7 @@ struct BackupRestoreTests {
         #expect(try await owner.permanentEntries() == saved)
     }
 
-    @Test("Entries come back with an etcd store")
+    @Test("A restore recovers entries with an etcd store")
     func etcdStore() async throws {
         let ports = try await FreePorts.take(2)
         let member = EtcdProcess("m", in: URL(filePath: folder.path), clientPort: ports[0], peerPort: ports[1])
@@ -215,7 +215,7 @@ struct BackupRestoreTests {
         try await member.kill()
     }
 
-    @Test("Entries come back with a Redis store")
+    @Test("A restore recovers entries with a Redis store")
     func redisStore() async throws {
         let port = try await FreePorts.take(1)[0]
         let redis = try await ChildProcess(

@@ -9,8 +9,8 @@ import Testing
 
 @testable import regdns
 
-/// The catalog of files as its users have it: edited, replaced, broken, taken away.
-@Suite("Catalog of files")
+/// Tests the file source end to end as its files are edited, replaced, corrupted and removed.
+@Suite("File catalog source")
 struct CatalogFilesTests {
     private static func file(_ services: String...) -> String {
         let entries = services.map { service in
@@ -19,17 +19,17 @@ struct CatalogFilesTests {
         return "{\"instances\":[\(entries.joined(separator: ","))]}"
     }
 
-    /// How a file comes to hold something else.
+    /// A way of changing a file's contents.
     enum Edit: String, CaseIterable, Sendable {
-        /// In place, as `echo` does it.
+        /// Overwritten in place, as `echo` does.
         case written
-        /// Another file takes its name, as most editors do it.
+        /// Replaced by a rename, as most editors do.
         case renamed
-        /// The file is taken away for a moment.
+        /// Deleted and then recreated.
         case anew
-        /// A ConfigMap: the file is a link through `..data`, which is replaced.
+        /// Updated like a Kubernetes ConfigMap: the file links through `..data`, which is replaced.
         case linked
-        /// Half of it comes first.
+        /// Written partially and then completely.
         case inParts
 
         func prepare(_ place: TemporaryFolder) throws {
@@ -81,7 +81,7 @@ struct CatalogFilesTests {
         }
     }
 
-    @Test("A change is noticed however it comes about, and nothing else goes", arguments: Edit.allCases)
+    @Test("Every kind of edit is detected, and unchanged instances stay registered", arguments: Edit.allCases)
     func edits(edit: Edit) async throws {
         let place = try TemporaryFolder()
         try edit.prepare(place)
@@ -96,7 +96,7 @@ struct CatalogFilesTests {
         }
     }
 
-    @Test("A broken file keeps what it held, also over a restart, and is named with its place")
+    @Test("An invalid file keeps its previous instances across a restart and is reported with its location")
     func broken() async throws {
         let place = try TemporaryFolder()
         let data = try TemporaryFolder()
@@ -127,7 +127,7 @@ struct CatalogFilesTests {
         _ = try await eventually("nothing") { () -> Bool? in try await second.services().isEmpty ? true : nil }
     }
 
-    @Test("A folder that goes takes nothing with it")
+    @Test("Instances stay registered when the directory disappears")
     func folderAway() async throws {
         let place = try TemporaryFolder()
         let folder = place.path + "/catalog"
@@ -155,7 +155,7 @@ struct CatalogFilesTests {
         }
     }
 
-    @Test("A namespace is no path, and files are changed where they are")
+    @Test("A namespace cannot be used as a path, and the API cannot modify instances from files")
     func access() async throws {
         let place = try TemporaryFolder()
         try FileManager.default.createDirectory(atPath: place.path + "/in", withIntermediateDirectories: false)
@@ -177,7 +177,7 @@ struct CatalogFilesTests {
         #expect(try await server.services(as: "payments") == ["one"])
     }
 
-    @Test("check-config names what is wrong in the files, with its place, and what is left out")
+    @Test("check-config reports file errors with their location and warns about skipped entries")
     func checked() async throws {
         let place = try TemporaryFolder()
         let file = try place.write("default.yaml", "instances: [{service_name: z}]")
@@ -227,7 +227,7 @@ struct CatalogFilesTests {
         #expect(String(decoding: status.serialized(), as: UTF8.self).contains(unreachable))
     }
 
-    @Test("Without the folder the server does not start")
+    @Test("The server does not start if the directory is missing")
     func noFolder() async throws {
         let ended = try await RegdnsProcess.run([
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "off", "--catalog-files", "/nowhere/x",

@@ -4,10 +4,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("What the client verbs read and print")
+@Suite("Client input parsing and output formatting")
 struct ClientTextTests {
     @Test(
-        "Server URLs",
+        "Server URLs are parsed and normalized",
         arguments: [
             ("http://127.0.0.1:8080", "http://127.0.0.1:8080"), ("127.0.0.1:8080", "http://127.0.0.1:8080"),
             ("http://[::1]:9/base/", "http://[::1]:9/base"), ("HTTP://registry.example", "http://registry.example:80"),
@@ -18,7 +18,7 @@ struct ClientTextTests {
     }
 
     @Test(
-        "Texts that are no server URL",
+        "Invalid server URLs are rejected",
         arguments: [
             "", "http://", "ftp://h", "http://h?x", "http://u:p@h", "http://h:99999999", "http://h#f",
         ])
@@ -26,13 +26,13 @@ struct ClientTextTests {
         #expect(throws: UserError.self) { try ServerURL(text) }
     }
 
-    @Test("Names become one part of a path")
+    @Test("Names are percent-encoded as one path segment")
     func percentEncoding() {
         #expect(PercentEncoding.part("a/b c?ü%~") == "a%2Fb%20c%3F%C3%BC%25~")
     }
 
     @Test(
-        "Reverse names",
+        "IP addresses convert to reverse names",
         arguments: [
             ("10.0.0.7", "7.0.0.10.in-addr.arpa."),
             ("2001:db8::1", "1.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa."),
@@ -42,7 +42,7 @@ struct ClientTextTests {
         #expect(ReverseName.of("web.skydns.local") == nil)
     }
 
-    @Test("Tables have columns, and values stay on their line")
+    @Test("Tables align columns and escape newlines in values")
     func table() {
         let table = TextTable.render(header: ["A", "BB"], rows: [["x\ny", ""], ["long value", "z"]])
         #expect(table == "A           BB\nx\\ny\nlong value  z")
@@ -60,7 +60,7 @@ struct LogLineTests {
                 format, time: time, level: .info, module: "dns", message: message, metadata: metadata), as: UTF8.self)
     }
 
-    @Test("Text is for people: one line, values quoted where they need it")
+    @Test("A text log entry is one line, with values quoted where necessary")
     func text() {
         #expect(
             line(.text, metadata: [(key: "a", value: "1"), (key: "b", value: "x y"), (key: "c", value: "q\"\\")])
@@ -68,7 +68,7 @@ struct LogLineTests {
         #expect(line(.text, message: "a\nb\u{1B}[0m") == "2023-11-14T22:13:20.250Z info    dns: a\\nb\\u{1b}[0m\n")
     }
 
-    @Test("json has Amalgam8's fields, logstash those of its event schema")
+    @Test("The json format uses Amalgam8's fields, and logstash uses its event schema")
     func objects() throws {
         let metadata = [(key: "k", value: "a\"b\u{1}\n")]
         let json = try object(line(.json, metadata: metadata))

@@ -2,7 +2,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("URLs that etcd's clients are told to call")
+@Suite("Advertised etcd client URLs")
 struct ClientURLTests {
     @Test(arguments: [
         ("http://10.0.0.1:2379", "http://10.0.0.1:2379"), ("10.0.0.1:2379", "http://10.0.0.1:2379"),

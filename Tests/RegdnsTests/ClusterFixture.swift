@@ -8,12 +8,12 @@ import Testing
 
 @testable import regdns
 
-/// A condition that did not come true in time.
+/// The error thrown when a condition is not met before its timeout.
 struct NotInTime: Error, CustomStringConvertible {
     let description: String
 }
 
-/// Asks until the answer is there. Processes tell nobody when they are done, so they are asked again.
+/// Polls `look` until it returns a value, for state in other processes that sends no notification.
 func eventually<Value>(
     _ what: String, within patience: Duration = .seconds(30), _ look: () async throws -> Value?
 ) async throws -> Value {
@@ -32,7 +32,7 @@ struct ClusterNode: Sendable {
 
     var gossip: String { server.addresses["gossip"] ?? "" }
 
-    /// Starts a node that joins the others; deaths are seen within seconds.
+    /// Starts a node that joins `others`. The fast gossip profile detects failures within seconds.
     init(
         _ name: String, join others: [ClusterNode] = [], _ flags: [String] = [], environment: [String: String] = [:]
     ) async throws {
@@ -56,7 +56,7 @@ struct ClusterNode: Sendable {
         return nodes
     }
 
-    // MARK: Asking
+    // MARK: Requests
 
     func ask(_ method: HTTPMethod, _ path: String, _ body: String? = nil) async throws -> HTTPReply {
         let client = ServerClient(server: try ServerURL(server.http), token: nil)
@@ -87,7 +87,7 @@ struct ClusterNode: Sendable {
         }
     }
 
-    /// Repeats a POST until it is done: members hear of each other's keys by gossip.
+    /// Retries a POST until it succeeds, because members learn each other's keys by gossip.
     func insist(_ path: String, _ body: String) async throws {
         _ = try await eventually("\(name): \(path)") { () -> Bool? in
             try await ask(.POST, path, body).status == 200 ? true : nil

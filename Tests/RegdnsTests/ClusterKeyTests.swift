@@ -8,7 +8,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("Keys of a cluster of real processes", .serialized)
+@Suite("Gossip keys in a cluster of real processes", .serialized)
 struct ClusterKeyTests {
     private static let old = "HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s="
     private static let new = "Ql0+ByJbJTPwOSXfMjCtgEYqV1x0s1lY9Zgk2mSxyhM="
@@ -19,7 +19,7 @@ struct ClusterKeyTests {
         return keys.compactMap { $0.member("fingerprint")?.stringValue }
     }
 
-    @Test("Another key is kept out, and the log of numbers shows it")
+    @Test("A node with a different key cannot join, and the metrics and status report it")
     func wrongKey() async throws {
         let first = try await ClusterNode("n1", ["--gossip-key", Self.old])
         let stranger = try await ClusterNode("n2", join: [first], ["--gossip-key", Self.new])
@@ -38,7 +38,7 @@ struct ClusterKeyTests {
         #expect(try await stranger.ask(.POST, "join", body).status == 502)
     }
 
-    @Test("A key is changed over HTTP on three nodes, step by step, and no step overtakes")
+    @Test("A key is rotated over HTTP on three nodes, and steps taken too early are rejected")
     func rotation() async throws {
         let nodes = try await ClusterNode.cluster(3, ["--gossip-key", Self.old])
         let body = #"{"key":"\#(Self.new)"}"#
@@ -60,12 +60,12 @@ struct ClusterKeyTests {
             let after = try await fingerprints(node)
             #expect(after.count == 1 && after != before)
         }
-        // Whoever has the new key comes in, and they still hear each other.
+        // A node with the new key can join, and the existing nodes still communicate.
         let fourth = try await ClusterNode("n4", join: [nodes[1]], ["--gossip-key", Self.new])
         for node in nodes + [fourth] { try await node.sees((1...4).map { ("n\($0)", "alive") }) }
     }
 
-    @Test("SIGHUP reads the key file again, where it changed; a broken one changes nothing")
+    @Test("SIGHUP reloads a changed key file and ignores an invalid one")
     func reload() async throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("keys", Self.old)
@@ -88,7 +88,7 @@ struct ClusterKeyTests {
         }
     }
 
-    @Test("What is changed over HTTP is in the key file: a restart has it, and SIGHUP finds nothing new")
+    @Test("Key changes over HTTP are written to the key file and survive a restart")
     func keptInFile() async throws {
         let folder = try TemporaryFolder()
         let files = try ["n1", "n2"].map { try folder.write($0, "# ours\n\(Self.old)\n") }
@@ -112,7 +112,7 @@ struct ClusterKeyTests {
         #expect(permissions as? Int == 0o640)
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() == ["n1", "n2"])
         let keys = try await fingerprints(second)
-        // The last one cannot go, wherever that is asked.
+        // The last key cannot be removed.
         #expect(try await first.ask(.POST, "keys/remove", new).status == 409)
 
         second.server.process.signal(SIGTERM)
@@ -121,7 +121,7 @@ struct ClusterKeyTests {
         #expect(try await fingerprints(again) == keys)
         for node in [first, again] { try await node.sees([("n1", "alive"), ("n2", "alive")]) }
 
-        // Somebody edits the file, and it is not read yet: nothing is written over it.
+        // An edit to the file that has not been reloaded yet must not be overwritten.
         let edited = "\(Self.new)\n\(Self.old)\n"
         _ = try folder.write("n2", edited)
         let refused = try await again.ask(.POST, "keys/install", #"{"key":"\#(Self.third)"}"#)
@@ -134,24 +134,24 @@ struct ClusterKeyTests {
         #expect(try String(contentsOfFile: files[1], encoding: .utf8) == edited + Self.third + "\n")
     }
 
-    @Test("A key file that cannot be written: the change is refused, and nothing has changed")
+    @Test("A key change is rejected without effect if the key file cannot be written")
     func unwritableFile() async throws {
         let folder = try TemporaryFolder()
-        // The file written beside it would have too long a name, whoever asks for it.
+        // The temporary file's name would be too long, so the write fails even for root.
         let file = try folder.write(String(repeating: "k", count: 254), Self.old + "\n")
         let node = try await ClusterNode("n1", ["--gossip-key-file", file])
         let before = try await fingerprints(node)
         let refused = try await node.ask(.POST, "keys/install", #"{"key":"\#(Self.new)"}"#)
         #expect(refused.status == 409)
         let reason = refused.headers.first(name: "Error-Detail") ?? ""
-        // So long a name leaves no room for more.
+        // The long file name fills the truncated header, so only the prefix can be checked.
         #expect(reason.hasPrefix("--gossip-key-file \(file.prefix(100))"), "\(reason)")
         #expect(!reason.contains(Self.new) && !reason.contains(Self.old))
         #expect(try await fingerprints(node) == before)
         #expect(try String(contentsOfFile: file, encoding: .utf8) == Self.old + "\n")
     }
 
-    @Test("Keys of a flag or a variable are forgotten by a restart, and the answer says so")
+    @Test("The response warns that a restart reverts keys set by a flag or variable")
     func forgotten() async throws {
         let flag = try await ClusterNode("n1", ["--gossip-key", Self.old])
         let variable = try await ClusterNode("n2", environment: ["REGDNS_GOSSIP_KEY": Self.old])
@@ -166,7 +166,7 @@ struct ClusterKeyTests {
         }
     }
 
-    @Test("Keys that are none are refused and never repeated")
+    @Test("Invalid keys are rejected and never echoed")
     func badKeys() async throws {
         let node = try await ClusterNode("n1", ["--gossip-key", Self.old])
         for body in [#"{"key":"c2hvcnQ="}"#, #"{"key":"%%"}"#, #"{"key":7}"#, "{}"] {
@@ -182,7 +182,7 @@ struct ClusterKeyTests {
         #expect(try await open.json(.GET, "keys").member("encrypted")?.boolValue == false)
     }
 
-    @Test("A passphrase by file or by P2P_PSK is one key; its epoch is raised at one node, and a restart keeps it")
+    @Test("A passphrase from a file or P2P_PSK gives the same key, and a new epoch spreads and survives a restart")
     func passphrase() async throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("passphrase", "a whole sentence\n")

@@ -7,9 +7,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("The server in front of an etcd that speaks TLS", .timeLimit(.minutes(2)))
+@Suite("etcd store over TLS", .timeLimit(.minutes(2)))
 struct ClusterTLSTests {
-    @Test("registers, resolves, and reads its certificates again at SIGHUP")
+    @Test("The server registers, resolves, and reloads its certificates on SIGHUP")
     func wholeServer() async throws {
         let authority = try await TestAuthority()
         let identity = try await authority.issue("server", names: "IP:127.0.0.1")
@@ -47,12 +47,13 @@ struct ClusterTLSTests {
         try await member.kill()
     }
 
-    @Test("a store that is not trusted: not ready, and why")
+    @Test("The server is not ready and reports why when the store's certificate is untrusted")
     func notTrusted() async throws {
         let (authority, stranger) = (try await TestAuthority(), try await TestAuthority("Stranger"))
         let identity = try await authority.issue("server", names: "IP:127.0.0.1")
         let folder = try TemporaryFolder()
-        // The start line, which names real ports, comes when the store was read.
+        // Choose the HTTP port in advance, because the ready line that reports it is printed only after the store
+        // loads.
         let ports = try await FreePorts.take(3)
         let member = EtcdProcess(
             "m", in: URL(filePath: folder.path), clientPort: ports[0], peerPort: ports[1], isSecure: true)
@@ -64,7 +65,7 @@ struct ClusterTLSTests {
         let line = try await process.error(containing: "its certificate is not trusted")
         #expect(line.contains("127.0.0.1:\(ports[0])"), "\(line)")
         let http = ServerClient(server: try ServerURL("http://127.0.0.1:\(ports[2])"), token: nil)
-        // The port opens beside the first try to read the store.
+        // The listener opens concurrently with the first attempt to read the store.
         let readiness = try await eventually("an answer") { () -> HTTPReply? in try? await http.send(.GET, "/readyz") }
         #expect(readiness.status == 503)
         let text = String(decoding: readiness.body, as: UTF8.self)

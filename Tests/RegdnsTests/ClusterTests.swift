@@ -14,7 +14,7 @@ import Testing
 
 @Suite("A cluster of real processes", .serialized)
 struct ClusterTests {
-    @Test("Who hears that a node is ready has its questions answered at once")
+    @Test("A node answers queries as soon as it reports ready")
     func readyMeansAnswering() async throws {
         let first = try await ClusterNode("n1")
         let added = try await first.server.run("add", "web", "10.0.0.1:80", "--lease", "never")
@@ -28,7 +28,7 @@ struct ClusterTests {
         }
     }
 
-    @Test("Three nodes see each other, tell of it everywhere, and one that is stopped is seen to leave")
+    @Test("Three nodes report each other in the API, CLI and metrics, and a stopped node is marked as left")
     func threeNodes() async throws {
         let nodes = try await ClusterNode.cluster(3)
         let (first, last) = (nodes[0], nodes[2])
@@ -82,7 +82,7 @@ struct ClusterTests {
         }
     }
 
-    @Test("A dead member can be given up, another cannot")
+    @Test("force-leave removes a dead member and rejects a live one")
     func forceLeave() async throws {
         let nodes = try await ClusterNode.cluster(3)
         let first = nodes[0]
@@ -101,7 +101,7 @@ struct ClusterTests {
         try await first.sees([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
     }
 
-    @Test("A node that is asked to leave serves on, alone")
+    @Test("A node keeps serving standalone after it leaves")
     func leave() async throws {
         let nodes = try await ClusterNode.cluster(2)
         #expect(try await nodes[1].ask(.POST, "leave").status == 200)
@@ -114,7 +114,7 @@ struct ClusterTests {
         #expect(try await nodes[1].server.run("lookup", "web.skydns.local").output == "10.0.0.7\n")
     }
 
-    @Test("A node that left comes back by a join: alive everywhere, and ready with what the others have")
+    @Test("A node that left can rejoin, and becomes ready once it has synchronized")
     func comeBack() async throws {
         let nodes = try await ClusterNode.cluster(3)
         let (first, second, last) = (nodes[0], nodes[1], nodes[2])
@@ -129,20 +129,20 @@ struct ClusterTests {
         #expect(try await first.server.run("delete", "old/a").status == 0)
         #expect(try await last.server.run("get", "old").status == 0)
 
-        // Nobody there: nothing changes, and it says so.
+        // Joining an unreachable address changes nothing and reports the failure.
         let silent = try await last.ask(.POST, "join", #"{"addresses":["127.0.0.1:1"]}"#)
         #expect(silent.status == 502)
         #expect(String(decoding: silent.body, as: UTF8.self).contains("this node has not rejoined the cluster"))
         #expect(try await last.ask(.POST, "leave").status == 409)
         #expect(try await last.server.get("/readyz") == 200)
-        // What is degraded is looked at every second.
+        // Degradations are refreshed once per second.
         _ = try await eventually("the status says so") {
             try await last.status().contains("standalone until it rejoins or restarts") ? true : nil
         }
 
         let joined = try await last.json(.POST, "join", #"{"addresses":["\#(second.gossip)"]}"#)
         #expect(joined.member("joined")?.arrayValue?.first?.stringValue == second.gossip)
-        // Ready only with what the others have.
+        // The node becomes ready only after it has its peers' data.
         _ = try await eventually("ready again") { try await last.server.get("/readyz") == 200 ? true : nil }
         #expect(try await last.server.run("get", "meanwhile").status == 0)
         #expect(try await last.server.run("get", "old").status == 1)
@@ -158,17 +158,17 @@ struct ClusterTests {
         _ = try await eventually("nothing is degraded") { () -> Bool? in
             try await last.status().contains("this node has left") ? nil : true
         }
-        // And once more, as often as one likes.
+        // Leaving and rejoining can be repeated.
         #expect(try await last.ask(.POST, "leave").status == 200)
         try await first.sees([("n1", "alive"), ("n2", "alive"), ("n3", "left")])
         #expect(try await last.ask(.POST, "join", #"{"addresses":["\#(first.gossip)"]}"#).status == 200)
         for node in nodes { try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
     }
 
-    @Test("Nodes that start at the same moment choose different marks, though their names ask for the same")
+    @Test("Nodes that start concurrently choose different revision markers even if they prefer the same one")
     func marks() async throws {
         let first = try await ClusterNode("n1")
-        // Free when they come, so that each of them begins with it.
+        // The preferred marker is free when the nodes start, so all of them try it first.
         let wanted = RevisionMark.preferred(of: "n2")
         #expect(wanted != RevisionMark.preferred(of: "n1"))
         let names = (2...).lazy.map { "n\($0)" }.filter { RevisionMark.preferred(of: $0) == wanted }.prefix(4)
@@ -191,7 +191,7 @@ struct ClusterTests {
         }
     }
 
-    @Test("A node whose name another living one has does not start, and harms nobody")
+    @Test("A node with the name of a live member fails to start and does not affect the cluster")
     func twin() async throws {
         let nodes = try await ClusterNode.cluster(2)
         for _ in 0..<2 {
@@ -209,7 +209,7 @@ struct ClusterTests {
         #expect(try await nodes[0].address(of: "n2") == nodes[1].gossip)
     }
 
-    @Test("A node that was killed starts at another address at once, though others take it for alive at the old one")
+    @Test("A killed node restarts at a new address immediately, while peers still list it as alive at the old one")
     func restartElsewhere() async throws {
         let nodes = try await ClusterNode.cluster(2)
         #expect(try await nodes[0].server.run("add", "web", "10.0.0.7:80").status == 0)
@@ -226,7 +226,7 @@ struct ClusterTests {
         #expect(!status.contains("is also named"))
     }
 
-    @Test("Two nodes that serve under one name say so as long as both are there; one of them leaves without a word")
+    @Test("Two live nodes with the same name report the conflict, and one can leave without affecting the other")
     func servingTwins() async throws {
         let first = try await ClusterNode("n1")
         let twin = try await ClusterNode("n2", join: [first])
@@ -256,7 +256,7 @@ struct ClusterTests {
         try await first.sees([("n1", "alive"), ("n2", "alive")])
     }
 
-    @Test("Members are joined over HTTP, and nobody at an address is told")
+    @Test("A node joins over HTTP, and unreachable or invalid addresses are reported")
     func join() async throws {
         let first = try await ClusterNode("n1")
         let second = try await ClusterNode("n2")
@@ -278,7 +278,7 @@ struct ClusterTests {
         }
     }
 
-    @Test("Nodes find each other by a shared folder, and take their files away")
+    @Test("Nodes discover each other through a shared directory and delete their files on exit")
     func directory() async throws {
         let folder = try TemporaryFolder()
         let first = try await ClusterNode("n1", ["--join-dir", folder.path])
@@ -308,7 +308,7 @@ struct ClusterTests {
         try await again.sees([("n1", "alive"), ("n2", "alive")])
     }
 
-    @Test("A node that wants peers is not ready before they are there")
+    @Test("A node with --min-peers is not ready until the peers have joined")
     func minPeers() async throws {
         let ports = try await FreePorts.take(1)
         let process = try await RegdnsProcess([
@@ -328,7 +328,7 @@ struct ClusterTests {
         try await second.sees([("n1", "alive"), ("n2", "alive")])
     }
 
-    @Test("A busy gossip port ends with 2 and one line that names the flag")
+    @Test("A gossip port in use exits with status 2 and a line that names the flag")
     func busyPort() async throws {
         let first = try await ClusterNode("n1")
         let ended = try await RegdnsProcess.run([
@@ -339,7 +339,7 @@ struct ClusterTests {
         #expect(last.hasPrefix("regdns: --gossip \(first.gossip): address already in use"), "\(ended.errors)")
     }
 
-    @Test("Without gossip every path says how to begin")
+    @Test("Without gossip, every cluster route explains how to enable it")
     func off() async throws {
         let server = try await RunningServer()
         let http = ServerClient(server: try ServerURL(server.http), token: nil)
@@ -353,7 +353,7 @@ struct ClusterTests {
         #expect(verb.errors.contains("start it with --gossip IP:PORT"), "\(verb.errors)")
     }
 
-    @Test("Events of the membership come as they happen")
+    @Test("Membership events are streamed as they happen")
     func events() async throws {
         let first = try await ClusterNode("n1")
         let seen = GrowingText()
@@ -379,7 +379,7 @@ struct ClusterTests {
 }
 
 extension ClusterNode {
-    /// Waits until the DNS answers a service with this address.
+    /// Waits until `service` resolves to `address`.
     fileprivate func eventuallyFinds(_ service: String, _ address: String) async throws -> Bool {
         try await eventually("\(name) answers \(service)") { () -> Bool? in
             try await server.run("lookup", "\(service).skydns.local").output == "\(address)\n" ? true : nil
@@ -390,17 +390,17 @@ extension ClusterNode {
         try await members().first { $0.member("name")?.stringValue == name }
     }
 
-    /// Where this node knows a member to be.
+    /// Returns the address that this node has for a member.
     fileprivate func address(of member: String) async throws -> String? {
         try await self.member(member)?.member("address")?.stringValue
     }
 
-    /// Whether this node has heard that a member is ready.
+    /// Returns whether this node lists a member as ready.
     fileprivate func isReady(_ member: String) async throws -> Bool {
         try await self.member(member)?.member("ready")?.boolValue == true
     }
 
-    /// The incarnation that this node knows of a member.
+    /// Returns the incarnation that this node has for a member.
     fileprivate func incarnation(of member: String) async throws -> Int64? {
         try await self.member(member)?.member("incarnation")?.int64Value
     }

@@ -4,9 +4,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("The command line from outside")
+@Suite("Command line, end to end")
 struct CommandLineTests {
-    @Test("Help and version end with 0")
+    @Test("Help and version exit with status 0")
     func help() async throws {
         for arguments in [[], ["--help"], ["help"], ["serve", "--help"], ["add", "--help"], ["--version"]] {
             let ended = try await RegdnsProcess.run(arguments)
@@ -25,7 +25,7 @@ struct CommandLineTests {
         }
     }
 
-    @Test("Where /proc is missing, the command line is, and one line says so")
+    @Test("An empty command line is reported as a missing /proc")
     func noCommandLine() throws {
         #expect(try Main.arguments(["/usr/local/bin/regdns"]) == [])
         #expect(try Main.arguments(["regdns", "list", "--help"]) == ["list", "--help"])
@@ -35,7 +35,7 @@ struct CommandLineTests {
     }
 
     @Test(
-        "Wrong usage ends with 2 and one line that names the place",
+        "A usage error exits with status 2 and one line that names the cause",
         arguments: [
             (["serve", "--dnx", "1"], "regdns: command line: Unknown option '--dnx'"),
             (["serve", "--dns", "nowhere"], "regdns: --dns: 'nowhere' is not a listen address"),
@@ -95,7 +95,7 @@ struct CommandLineTests {
         #expect(ended.errors.split(separator: "\n").count == 1 && ended.errors.contains("; "), "\(ended.errors)")
     }
 
-    @Test("Nobody there ends with 3")
+    @Test("An unreachable server exits with status 3")
     func unreachable() async throws {
         for arguments in [["list", "--server", "http://127.0.0.1:1"], ["lookup", "a", "--dns", "127.0.0.1:1"]] {
             let ended = try await RegdnsProcess.run(arguments)
@@ -104,7 +104,7 @@ struct CommandLineTests {
         }
     }
 
-    @Test("check-config says what would be used and from where")
+    @Test("check-config prints each effective value and its origin")
     func checkConfig() async throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("regdns.yaml", "lease:\n  min: 5s\n")
@@ -120,7 +120,7 @@ struct CommandLineTests {
         #expect(ended.errors.contains("REGDNS_DOMIAN is not a regdns variable; did you mean REGDNS_DOMAIN?"))
     }
 
-    @Test("check-config refuses what serve would refuse, and zone files that it could not serve")
+    @Test("check-config rejects invalid zone files and the settings that serve rejects")
     func checkConfigRefuses() async throws {
         let folder = try TemporaryFolder()
         _ = try folder.write(
@@ -140,7 +140,7 @@ struct CommandLineTests {
     }
 }
 
-/// A folder that goes with the test.
+/// A temporary directory that is deleted on deinitialization.
 final class TemporaryFolder: Sendable {
     let path: String
 

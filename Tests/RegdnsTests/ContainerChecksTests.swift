@@ -5,9 +5,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("Checks of containers", .timeLimit(.minutes(1)))
+@Suite("Container health checks", .timeLimit(.minutes(1)))
 struct ContainerChecksTests {
-    /// A service whose state a test says, and time that it moves.
+    /// A fake service and clock that the test controls.
     private final class Bench: Sendable {
         let isWell = Mutex(true)
         let passed = Mutex(Duration.zero)
@@ -43,7 +43,7 @@ struct ContainerChecksTests {
         while !condition() { try await Task.sleep(for: .milliseconds(10)) }
     }
 
-    @Test("Who is asked is well when it says so, and taken out when it was ill for too long")
+    @Test("A probed instance is healthy while probes pass, and is removed after failing for too long")
     func asking() async throws {
         let bench = Bench()
         let checks = bench.checks()
@@ -65,7 +65,7 @@ struct ContainerChecksTests {
         }
     }
 
-    @Test("Heartbeats count as long as they say")
+    @Test("A heartbeat keeps a TTL check passing until the TTL expires")
     func heartbeats() async throws {
         let bench = Bench()
         let checks = bench.checks()
@@ -74,7 +74,7 @@ struct ContainerChecksTests {
         #expect(!checks.beat("service:other", isWell: true) && !checks.beat("h:web:80", isWell: true))
         #expect(checks.beat("service:h:web:80", isWell: true))
         #expect(checks.findings(of: "c1").ill.isEmpty)
-        // The same container again, as after each event.
+        // Submitting the same container again, as happens after each event, keeps its state.
         checks.take([item(words)], of: "c1")
         #expect(checks.findings(of: "c1").ill.isEmpty)
         try await bench.run(checks) {
@@ -92,24 +92,24 @@ struct ContainerChecksTests {
     }
 
     @Test(
-        "What is known at the start",
+        "The initial health comes from the initial status or the previous state",
         arguments: [
             (#""check_tcp":"true""#, false, true),
             (#""check_tcp":"true","check_initial_status":"passing""#, false, false),
             (#""check_tcp":"true""#, true, false), (#""region":"eu""#, false, false),
-            // Programs are not run, and so say nothing.
+            // Script checks are never run, so they do not affect health.
             (#""check_script":"true""#, false, false),
         ])
     func start(_ words: String, _ wasWell: Bool, _ isIll: Bool) {
         let checks = Bench().checks(wasWell: wasWell)
         checks.take([item(words)], of: "c1", wasThere: true)
         #expect(checks.findings(of: "c1").ill.isEmpty == !isIll)
-        // One that has just started is another one, whatever the registry still says.
+        // A newly started container does not inherit the health stored in the registry.
         checks.take([item(words)], of: "c2")
         #expect(checks.findings(of: "c2").ill.isEmpty || !words.contains("initial"))
     }
 
-    @Test("A check that cannot be run is told of, and takes nothing out")
+    @Test("An unsupported check is reported and does not make the instance unhealthy")
     func refused() {
         let checks = Bench().checks()
         checks.take([item(#""check_grpc":"true","check_grpc_use_tls":"true""#)], of: "c1")

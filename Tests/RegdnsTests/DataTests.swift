@@ -6,7 +6,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("Registrations over restarts", .timeLimit(.minutes(2)))
+@Suite("Persistence across restarts", .timeLimit(.minutes(2)))
 struct DataTests {
     private static func put(_ server: RunningServer, _ path: String, _ value: String) async throws -> HTTPReply {
         try await ServerClient(server: try ServerURL(server.http), token: nil).send(
@@ -21,12 +21,12 @@ struct DataTests {
         if signal == SIGTERM { #expect(ended.status == 0, "\(ended.errors)") }
     }
 
-    /// Asks until the answer is as it must be.
+    /// Polls until `body` returns true.
     private static func wait(_ body: () async throws -> Bool) async throws {
         while try await !body() { try await Task.sleep(for: .milliseconds(50)) }
     }
 
-    @Test("Names of all doors are there again, after SIGTERM and after kill -9", arguments: [SIGTERM, SIGKILL])
+    @Test("Names written through every API survive SIGTERM and kill -9", arguments: [SIGTERM, SIGKILL])
     func restart(signal: Int32) async throws {
         let folder = try TemporaryFolder()
         let flags = ["--data-dir", folder.path + "/data/here", "--node", "n1"]
@@ -52,7 +52,7 @@ struct DataTests {
             #expect(try await second.run("lookup", "\(name).skydns.local").output == "\(address)\n")
         }
         #expect(try await second.get("/v2/keys/some/directory") == 200)
-        // Who waited before the restart goes on behind the last change that it saw.
+        // A watch from before the restart resumes after the last change that it saw.
         let http = ServerClient(server: try ServerURL(second.http), token: nil)
         let old = Int(v2.headers.first(name: "X-Etcd-Index") ?? "") ?? 0
         let last = Int(v3Index(v3)) ?? 0
@@ -65,12 +65,12 @@ struct DataTests {
         try await Self.stop(second)
     }
 
-    /// The revision in an answer of the gateway.
+    /// Returns the revision in a response from the etcd v3 gateway.
     private func v3Index(_ reply: HTTPReply) -> String {
         String(Self.body(reply).split(separator: "\"revision\":\"").last?.prefix { $0 != "\"" } ?? "")
     }
 
-    @Test("kill -9 in the middle of writes loses none that was acknowledged", arguments: ["interval", "always"])
+    @Test("kill -9 during writes loses no acknowledged write", arguments: ["interval", "always"])
     func killed(sync: String) async throws {
         let folder = try TemporaryFolder()
         let flags = ["--data-dir", folder.path, "--sync", sync]
@@ -98,7 +98,7 @@ struct DataTests {
         try await Self.stop(second)
     }
 
-    @Test("After a restart a lease has its whole length, and runs out when nobody renews it")
+    @Test("A restart resets a lease to its full length, and it then expires without renewal")
     func lease() async throws {
         let folder = try TemporaryFolder()
         let flags = ["--data-dir", folder.path, "--lease-min", "1s"]
@@ -116,7 +116,7 @@ struct DataTests {
         try await Self.stop(third)
     }
 
-    @Test("The log, /healthz and the metrics say where registrations are kept, and how")
+    @Test("The log, /healthz and the metrics report the data directory and sync mode")
     func facts() async throws {
         let folder = try TemporaryFolder()
         let server = try await RunningServer(["--data-dir", folder.path, "--sync", "always"])
@@ -131,7 +131,7 @@ struct DataTests {
         try await Self.stop(server)
     }
 
-    @Test("A directory that goes away: writes get 503, names go on, and all is kept when it is back")
+    @Test("Without the data directory, writes return 503 and names still resolve until it returns")
     func directoryGone() async throws {
         let folder = try TemporaryFolder()
         let data = folder.path + "/data"
@@ -163,7 +163,7 @@ struct DataTests {
         try await Self.stop(again)
     }
 
-    @Test("A damaged file: the server starts, says so, and shows it as degraded")
+    @Test("With a damaged database, the server starts, logs it and reports degradation")
     func damaged() async throws {
         let folder = try TemporaryFolder()
         _ = try folder.write("registry.db", "this is no database, whatever its name")
@@ -174,7 +174,7 @@ struct DataTests {
         try await Self.stop(server)
     }
 
-    @Test("Directories that cannot be used end with 2 and a line that names the flag")
+    @Test("An unusable data directory exits with status 2 and a line that names the flag")
     func refused() async throws {
         let folder = try TemporaryFolder()
         let server = try await RunningServer(["--data-dir", folder.path])
@@ -194,7 +194,7 @@ struct DataTests {
         try await Self.stop(server)
     }
 
-    @Test("Settings without effect are told of")
+    @Test("Settings that have no effect cause a warning")
     func warnings() async throws {
         let etcd = try await RegdnsProcess.run([
             "check-config", "--data-dir", "/nowhere", "--store", "etcd", "--store-address", "http://127.0.0.1:1",

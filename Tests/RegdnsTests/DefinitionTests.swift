@@ -8,7 +8,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("Definitions of services, from outside", .timeLimit(.minutes(3)))
+@Suite("Service definitions, end to end", .timeLimit(.minutes(3)))
 struct DefinitionTests {
     private static let text = #"""
         {
@@ -24,7 +24,7 @@ struct DefinitionTests {
         try await ServerClient(server: try ServerURL(server.http), token: token).send(method, path)
     }
 
-    @Test("The verbs define, describe, list and undefine")
+    @Test("The define, describe, definitions and undefine commands manage definitions")
     func verbs() async throws {
         let server = try await RunningServer()
         let folder = try TemporaryFolder()
@@ -50,7 +50,7 @@ struct DefinitionTests {
         let all = try JSONValue.parse(Array(try await server.run("definitions").output.utf8))
         #expect(all.member("web") == (try JSONValue.parse(Array(Self.text.utf8))))
         #expect(all.member("a/b")?.member("docker_hash")?.stringValue == "h")
-        // As some editors write files.
+        // Some editors write a byte order mark.
         #expect(
             try await server.run("define", "marked", "--file", folder.write("bom", "\u{feff}{\"x\":1}")).status == 0)
         #expect(try await server.run("describe", "marked", "--output", "table").output.contains(#/\nx +1\n/#))
@@ -58,7 +58,7 @@ struct DefinitionTests {
         let overview = try await server.run("definitions", "--output", "table").output
         #expect(overview.contains(#/web +QmHash +- +20\.0 +- +2 +-\n?/#), "\(overview)")
 
-        // Nothing runs, so that nothing else tells of it.
+        // A definition has no instances, so it appears in no other API.
         #expect(try await server.run("list").output == "[]\n")
         #expect(try await server.run("lookup", "web.skydns.local").output == "")
         let keys = String(decoding: try await ask(server, .GET, "/v2/keys/?recursive=true").body, as: UTF8.self)
@@ -73,7 +73,7 @@ struct DefinitionTests {
         }
     }
 
-    @Test("What cannot be a definition is refused in one line")
+    @Test("An invalid definition is rejected with a one-line error")
     func refusals() async throws {
         let server = try await RunningServer()
         for (arguments, status, words) in [
@@ -89,7 +89,7 @@ struct DefinitionTests {
         }
     }
 
-    @Test("Another tenant sees nothing of them, and strangers are refused")
+    @Test("Definitions are isolated between namespaces and require authentication")
     func tenants() async throws {
         let server = try await RunningServer(["--auth", "trusted"])
         #expect(try await server.run("define", "web", #"{"x":"red's"}"#, "--namespace", "red").status == 0)
@@ -105,7 +105,7 @@ struct DefinitionTests {
         }
     }
 
-    @Test("A restart keeps them, after SIGTERM and after kill -9", arguments: [SIGTERM, SIGKILL])
+    @Test("Definitions survive SIGTERM and kill -9", arguments: [SIGTERM, SIGKILL])
     func restart(signal: Int32) async throws {
         let folder = try TemporaryFolder()
         let flags = ["--data-dir", folder.path, "--sync", "always"]
@@ -119,7 +119,7 @@ struct DefinitionTests {
         #expect(try await second.run("describe", "gone").status == 1)
     }
 
-    @Test("All nodes of a cluster have them")
+    @Test("Definitions replicate to every node of a cluster")
     func cluster() async throws {
         let nodes = try await ClusterNode.cluster(2)
         #expect(try await nodes[0].server.run("define", "web", Self.text).status == 0)
@@ -132,7 +132,7 @@ struct DefinitionTests {
         }
     }
 
-    @Test("An etcd cluster keeps them for all nodes, apart from the keys of its clients")
+    @Test("An etcd store shares definitions between nodes and hides them from the etcd API")
     func etcdStore() async throws {
         let folder = try TemporaryFolder()
         let ports = try await FreePorts.take(2)

@@ -7,10 +7,10 @@ import Testing
 
 @testable import regdns
 
-/// A server with too few file descriptors for the connections that come.
-@Suite("Without file descriptors")
+/// Tests a server that receives more connections than it has file descriptors.
+@Suite("File descriptor exhaustion")
 struct DescriptorTests {
-    /// Starts a server that may have so many descriptors open, and returns the addresses of its start line.
+    /// Starts a server with a descriptor limit, and returns it with the addresses from its ready line.
     private func start(limit: Int) async throws -> (ChildProcess, [String: String]) {
         let process = try await ChildProcess(
             "/usr/bin/prlimit",
@@ -22,14 +22,14 @@ struct DescriptorTests {
         return (process, RunningServer.fields(line))
     }
 
-    /// Descriptors that a server has open when nobody is connected: they grow with the machine's cores.
+    /// Returns how many descriptors an idle server has open, which depends on the number of cores.
     private func openAtRest() async throws -> Int {
         let (process, _) = try await start(limit: 4096)
         defer { process.signal(SIGKILL) }
         return try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process.pid)/fd").count
     }
 
-    @Test("Connections wait, the log says so once, and all goes on by itself", arguments: ["dns", "etcd", "http"])
+    @Test("The listener pauses, logs once, and recovers automatically", arguments: ["dns", "etcd", "http"])
     func connectionsWait(listener: String) async throws {
         let limit = try await openAtRest() + 30
         let (process, addresses) = try await start(limit: limit)
@@ -39,11 +39,11 @@ struct DescriptorTests {
 
         let idle = try await IdleConnections(60, to: address)
         _ = try await process.errors.line(containing: "running out of file descriptors", within: process.patience)
-        // Without a free one Swift's runtime ends the process when it looks at its threads, every second or so.
+        // The Swift runtime inspects its threads about once per second and aborts if no descriptor is free.
         let open = try FileManager.default.contentsOfDirectory(atPath: "/proc/\(process.pid)/fd").count
         #expect(open < limit)
         if listener != "http" {
-            // The last descriptors are for operators.
+            // The last descriptors are reserved for the HTTP listener, so that operators can get the status.
             let status = String(decoding: try await http.send(.GET, "/api/v1/status").body, as: UTF8.self)
             #expect(status.contains("--\(listener) \(address.ipAddress ?? "?")"), "\(status)")
         }
@@ -51,7 +51,7 @@ struct DescriptorTests {
         let metrics = String(decoding: try await http.send(.GET, "/metrics").body, as: UTF8.self)
         let pauses = metrics.split(separator: "\n").first { $0.hasPrefix("regdns_listener_pauses_total ") }
         let count = Int(pauses?.split(separator: " ").last ?? "") ?? 0
-        // An event loop that tries again and again comes to thousands within a second.
+        // An event loop that retried without pausing would count thousands per second.
         #expect((1...100).contains(count))
         let lookup = try await RegdnsProcess.run(["lookup", "web.skydns.local", "--dns", addresses["dns"] ?? ""])
         #expect(lookup.errors.contains("NXDOMAIN"), "\(lookup.errors)")

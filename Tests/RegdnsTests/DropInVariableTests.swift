@@ -11,7 +11,7 @@ struct DropInVariableTests {
         try SettingValues(flags: flags, environment: environment)
     }
 
-    // MARK: All of them
+    // MARK: Coverage
 
     /// Rows of the variable table in docs/reference/configuration.md: the variable names and their description.
     private func rows() throws -> [(variables: [String], text: String)] {
@@ -24,7 +24,7 @@ struct DropInVariableTests {
         }
     }
 
-    @Test("The manual's table has each of them once, with what it does")
+    @Test("The manual's table lists each variable once, with its effect")
     func manual() throws {
         let rows = try rows()
         var used: [(variable: String, setting: String)] = []
@@ -45,7 +45,7 @@ struct DropInVariableTests {
         }
     }
 
-    @Test("None of those that the replaced programs read is unknown here")
+    @Test("Every variable that Amalgam8 and SkyDNS read is recognised")
     func all() {
         let amalgam8 = """
             LOG_LEVEL LOG_FORMAT AUTH_MODE JWT_SECRET REQUIRE_HTTPS API_PORT REPLICATION_PORT REPLICATION SYNC_TIMEOUT
@@ -62,10 +62,10 @@ struct DropInVariableTests {
         #expect(unknown.isEmpty)
     }
 
-    // MARK: What they do
+    // MARK: Effects
 
     @Test(
-        "Those of a cluster and of a store fill settings",
+        "Cluster and store variables map to settings",
         arguments: [
             (["A8_REPLICATION": "true"], ["gossip": "0.0.0.0:6100", "join-dir": "/tmp/sd-cluster"]),
             (["A8_REPLICATION": "1", "TMPDIR": "/var/tmp"], ["join-dir": "/var/tmp/sd-cluster"]),
@@ -92,12 +92,12 @@ struct DropInVariableTests {
     func fill(environment: [String: String], expected: [String: String]) throws {
         let values = try values(environment)
         for (name, text) in expected { #expect(values.entry(name)?.text == text, "\(name)") }
-        // Whatever they say, the node starts.
+        // None of these values prevents startup.
         _ = try ServeSettings(values, hostName: "host")
     }
 
     @Test(
-        "What has no effect is told of",
+        "Variables without effect cause a warning",
         arguments: [
             (["A8_JWT_SECRET": "s"], "A8_JWT_SECRET has no effect: --auth is not jwt"),
             (["A8_JWT_SECRET": "s", "A8_AUTH_MODE": "jwt,trusted"], nil),
@@ -128,7 +128,7 @@ struct DropInVariableTests {
     }
 
     @Test(
-        "With an etcd cluster those that say nothing alone keep nobody from the start",
+        "Incomplete etcd store variables cause a warning and do not prevent startup",
         arguments: [
             (["ETCD_USERNAME": "root", "ETCD_PASSWORD": "secret"], "http://h", "root:secret", nil),
             (["ETCD_USERNAME": "root", "A8_STORE_PASSWORD": "secret"], "http://h", "root:secret", nil),
@@ -162,7 +162,7 @@ struct DropInVariableTests {
         if let warning { #expect(settings.warnings.first?.hasPrefix(warning) == true, "\(settings.warnings)") }
     }
 
-    @Test("Certificates of SkyDNS are used for a cluster with TLS")
+    @Test("SkyDNS's certificate variables are used for an etcd store with TLS")
     func certificates() async throws {
         let authority = try await TestAuthority()
         let client = try await authority.issue("client", names: "DNS:client")
@@ -178,9 +178,9 @@ struct DropInVariableTests {
         #expect(cluster.tls != nil && settings.warnings.isEmpty, "\(settings.warnings)")
     }
 
-    // MARK: A cluster of Amalgam8's registries
+    // MARK: Amalgam8 replication
 
-    @Test("Nodes with Amalgam8's variables alone are one cluster, and say when one is missing", .timeLimit(.minutes(2)))
+    @Test("Nodes configured only by Amalgam8's variables form a cluster and report a missing member", .timeLimit(.minutes(2)))
     func replication() async throws {
         let folder = try TemporaryFolder()
         let ports = try await FreePorts.take(2)
@@ -209,7 +209,7 @@ struct DropInVariableTests {
         for server in servers { #expect(try await server.process.end().status == 0) }
     }
 
-    @Test("The size of a cluster is told of when it changes")
+    @Test("A member shortfall is reported only when the count changes")
     func size() {
         var watch = SizeWatch(wanted: 3)
         let steps: [(present: Int, news: SizeWatch.News?)] = [

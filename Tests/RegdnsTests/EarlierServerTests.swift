@@ -5,9 +5,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("Verbs and servers of an earlier version")
+@Suite("Client commands against an older server")
 struct EarlierServerTests {
-    /// Answers as a server that knows no `dns_names`.
+    /// Responds like a server that does not support the `dns_names` field.
     private final class Handler: ChannelInboundHandler {
         typealias InboundIn = HTTPServerRequestPart
         typealias OutboundOut = HTTPServerResponsePart
@@ -33,7 +33,7 @@ struct EarlierServerTests {
         }
     }
 
-    @Test("Instances are listed without their names where the server does not know them")
+    @Test("Instances are listed without DNS names if the server does not support them")
     func instances() async throws {
         let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in

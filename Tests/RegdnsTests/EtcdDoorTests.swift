@@ -5,7 +5,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("The etcd port from outside")
+@Suite("etcd port, end to end")
 struct EtcdDoorTests {
     private func ask(
         _ server: RunningServer, _ method: HTTPMethod, _ path: String, _ json: String? = nil
@@ -16,8 +16,8 @@ struct EtcdDoorTests {
         return (reply.status, String(decoding: reply.body, as: UTF8.self))
     }
 
-    /// What it gave out alone, the next node would give out again.
-    @Test("A node that gossips gives out no lock, not even while it is alone")
+    /// A lock granted by one isolated node could also be granted by another.
+    @Test("A node with gossip enabled grants no locks, even while it is alone")
     func gossiping() async throws {
         let server = try await RunningServer(["--gossip", "127.0.0.1:0"])
         for (path, status) in [("locks/a", 412), ("skydns/local/skydns/web/1", 201)] {
@@ -33,7 +33,7 @@ struct EtcdDoorTests {
         }
     }
 
-    @Test("Members have the address that was called, or the one that is advertised")
+    @Test("The member list contains the requested address, or the advertised one if it is set")
     func members() async throws {
         let ways: [(flags: [String], url: String?)] = [
             ([], nil), (["--etcd-advertise", "etcd.example:2379"], "http://etcd.example:2379"),

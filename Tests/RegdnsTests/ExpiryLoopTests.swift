@@ -6,7 +6,7 @@ import Testing
 
 @testable import regdns
 
-/// What a lone node ends after it stood still.
+/// Tests lease expiry on a standalone node after the process was paused.
 struct ExpiryLoopTests {
     private static func instance(_ number: Int) -> Intent {
         .put(
@@ -14,7 +14,7 @@ struct ExpiryLoopTests {
             value: .bytes(Array(#"{"host":"10.0.0.1"}"#.utf8)), lease: .own(milliseconds: 30_000))
     }
 
-    @Test("Leases have one more full period after a standstill, and then all end in a few steps")
+    @Test("After a pause, leases get one more full period and then all expire within a few steps")
     func standstill() throws {
         let clock = VirtualClock()
         let registry = Registry(

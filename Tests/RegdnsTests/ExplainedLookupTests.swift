@@ -6,9 +6,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("Lookups that say why", .timeLimit(.minutes(2)))
+@Suite("lookup --explain", .timeLimit(.minutes(2)))
 struct ExplainedLookupTests {
-    @Test("People get the records and the reasons, programs the document, and both the usual exit status")
+    @Test("The output has records and an explanation as text or JSON, with the usual exit status")
     func command() async throws {
         let server = try await RunningServer()
         #expect(try await server.run("add", "web", "10.0.0.7:8000", "--tag", "v1").status == 0)
@@ -36,7 +36,7 @@ struct ExplainedLookupTests {
         #expect(wrong.status == 2 && wrong.errors.contains("--server"))
     }
 
-    @Test("Whose questions are not forwarded cannot have that done by the API or the dashboard")
+    @Test("A client without recursion access cannot forward queries through the API or the dashboard")
     func recursion() async throws {
         let process = try await RegdnsProcess([
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "off", "--forward", "127.0.0.1:9",

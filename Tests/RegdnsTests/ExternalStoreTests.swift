@@ -9,7 +9,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("A store elsewhere, whatever it is")
+@Suite("External store service")
 struct ExternalStoreTests {
     private static let figures = [
         ExternalStoreFigure("questions", 2, isTotal: false, help: "Questions that wait."),
@@ -28,7 +28,7 @@ struct ExternalStoreTests {
     }
 
     @Test(
-        "It keeps a node from being ready until it was read, and is a degradation while it is away later",
+        "An external store blocks readiness until it is loaded, and a later outage is a degradation",
         arguments: [
             (
                 ExternalStoreStatus(phase: "connecting", endpoint: "s:1", hasContent: false),
@@ -53,7 +53,7 @@ struct ExternalStoreTests {
         #expect(service.degradations.map(\.why) == [degradation].compactMap { $0 })
     }
 
-    @Test("Who waits for it goes on when it was read")
+    @Test("waitUntilReady returns once the store is loaded")
     func reading() async throws {
         let (service, store) = try service(ExternalStoreStatus(phase: "listing", endpoint: "s:1", hasContent: false))
         async let waiting: Void = service.waitUntilReady()
@@ -62,7 +62,7 @@ struct ExternalStoreTests {
         #expect(service.notReady == nil)
     }
 
-    @Test("Its own figures follow those that every store has")
+    @Test("Store-specific metrics follow the common store metrics")
     func metrics() throws {
         let status = ExternalStoreStatus(phase: "watching", endpoint: "s:1", hasContent: true, revision: 9)
         let text = String(decoding: MetricText.render(try service(status).0.metrics()), as: UTF8.self)

@@ -6,9 +6,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("An operator's first day, from outside")
+@Suite("First steps of an operator, end to end")
 struct FirstDayTests {
-    @Test("add prints the id alone, and says beside it until when it is there; never stays")
+    @Test("add prints only the ID and reports the expiry on standard error; --lease never is permanent")
     func add() async throws {
         let server = try await RunningServer(["--lease-min", "1s"])
         let ending = try await server.run("add", "web", "10.0.0.8:abc", "--id", "one", "--lease", "1s")
@@ -28,7 +28,7 @@ struct FirstDayTests {
         #expect(left.contains("two") && left.contains("none") && !left.contains(" one "), "\(left)")
     }
 
-    @Test("A server that is not ready ends status with 1 and its reasons")
+    @Test("status exits with 1 and lists the reasons if the server is not ready")
     func notReady() async throws {
         let server = try await RunningServer(["--lame-duck", "5m"])
         server.process.signal(SIGTERM)
@@ -40,7 +40,7 @@ struct FirstDayTests {
         #expect(try JSONValue.parse(Array(ended.output.utf8)).member("ready")?.boolValue == false)
     }
 
-    @Test("An etcd port that others can reach is warned of, at the start and by status")
+    @Test("An exposed etcd port causes a warning at startup and in the status")
     func openDoor() async throws {
         let process = try await RegdnsProcess([
             "serve", "--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "0.0.0.0:0", "--forward", "off",
@@ -54,7 +54,7 @@ struct FirstDayTests {
         #expect(warnings.first?.stringValue?.hasPrefix("--etcd 0.0.0.0:0 ") == true, "\(status.output)")
     }
 
-    @Test("Servers are tried in turn, by flags and by the variable")
+    @Test("Servers from flags or the environment are tried in order")
     func servers() async throws {
         let server = try await RunningServer()
         let dead = "http://127.0.0.1:1"
@@ -74,7 +74,7 @@ struct FirstDayTests {
         #expect(none.errors.split(separator: "\n").count == 1)
     }
 
-    @Test("add --keep and watch go on at the next server when theirs has gone")
+    @Test("add --keep and watch fail over to the next server")
     func failover() async throws {
         let first = try await RunningServer(["--lease-min", "1s"])
         let second = try await RunningServer(["--lease-min", "1s"])
@@ -88,7 +88,7 @@ struct FirstDayTests {
         first.process.signal(SIGKILL)
         _ = try await keeper.error(containing: "registering again")
         _ = try await watch.error(containing: "failing over to \(second.http)")
-        // The second one knew nothing of it, and has it now.
+        // The second server did not have the instance, so wait for it to be registered again.
         let until = ContinuousClock.now + .seconds(20)
         while try await second.run("get", "web").status != 0, .now < until {}
         keeper.signal(SIGTERM)

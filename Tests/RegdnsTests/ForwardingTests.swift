@@ -8,10 +8,10 @@ import Testing
 
 @testable import regdns
 
-/// The file that names the forwarders.
-@Suite("Forwarders of a file")
+/// Tests loading upstream servers from a resolv.conf file.
+@Suite("Upstream servers from a file")
 struct ForwardingTests {
-    /// A path in a folder of its own.
+    /// A resolv.conf path in a temporary directory.
     private struct Scratch {
         let folder = FileManager.default.temporaryDirectory.appending(path: "regdns-\(UUID().uuidString)")
         var file: URL { folder.appending(path: "resolv.conf") }
@@ -32,7 +32,7 @@ struct ForwardingTests {
         return (source, forwarder)
     }
 
-    @Test("It may be absent, and its servers are asked as they change, but never this server")
+    @Test("The file may be missing, changes are applied, and the server's own address is skipped")
     func changes() throws {
         let scratch = try Scratch()
         defer { scratch.remove() }
@@ -66,7 +66,7 @@ struct ForwardingTests {
         #expect(throws: UserError.self) { try source.load() }
     }
 
-    @Test("A link is followed to where it points now")
+    @Test("A symbolic link is resolved again on every reload")
     func links() throws {
         let scratch = try Scratch()
         defer { scratch.remove() }
@@ -84,7 +84,7 @@ struct ForwardingTests {
     }
 
     @Test(
-        "The order is the setting's, else the file's, else random",
+        "The forwarding policy comes from the setting, then the file, and defaults to random",
         arguments: [
             (["forward": ["192.0.2.1"]], ForwardPolicy.random),
             (["forward": ["192.0.2.1"], "forward-policy": ["rotate"]], .rotate),
@@ -97,13 +97,13 @@ struct ForwardingTests {
         #expect(forwarder.upstreams.policy == policy)
     }
 
-    @Test("Expired answers are kept for a day")
+    @Test("Stale responses are served for one day by default")
     func expiredAnswers() throws {
         let values = try SettingValues(flags: [:], environment: [:], file: nil)
         #expect(try ServeSettings(values, hostName: "host").serveStale == .seconds(86_400))
     }
 
-    @Test("A server that started without the file forwards when it is there", arguments: [true, false])
+    @Test("A server started without the file begins forwarding when it appears", arguments: [true, false])
     func appears(hangup: Bool) async throws {
         let scratch = try Scratch()
         defer { scratch.remove() }

@@ -7,7 +7,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("Settings of the cluster")
+@Suite("Cluster settings")
 struct GossipSettingsTests {
     static let key = "HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s="
     static let other = "cg8StVXbQJ0gPvMd9o7yrg=="
@@ -43,7 +43,7 @@ struct GossipSettingsTests {
         #expect("\(unscoped)".contains("needs its interface"))
     }
 
-    @Test("Without gossip there is none; with it the defaults are memberlist's")
+    @Test("Gossip is off by default and uses memberlist's defaults when enabled")
     func defaults() throws {
         #expect(try settings([:]).gossip == nil)
         #expect(try settings(["gossip": ["off"]]).gossip == nil)
@@ -61,7 +61,7 @@ struct GossipSettingsTests {
         #expect(failure(["etcd-compare": ["global"]])?.contains("local") == true)
     }
 
-    @Test("Every setting of the cluster arrives")
+    @Test("Every cluster setting is applied")
     func all() async throws {
         let choice = try choice([
             "gossip": ["[::1]:7000"], "advertise": ["10.0.0.1:0"], "join": ["n1.example,10.0.0.2:7001", "[fd00::1]:9"],
@@ -84,7 +84,7 @@ struct GossipSettingsTests {
         #expect(chain.epoch == 3)
     }
 
-    @Test("Keys of flags come before those of a file, in serf's form or one a line, and before the passphrase's")
+    @Test("Keys are ordered as flag, key file (Serf format or one per line), then passphrase")
     func keyOrder() async throws {
         let folder = try TemporaryFolder()
         let passphrase = try folder.write("passphrase", "correct horse\nbattery\n")
@@ -94,7 +94,7 @@ struct GossipSettingsTests {
             let chain = try await choice(["gossip-key": [Self.key], "gossip-key-file": [file]]).keys.chain()
             #expect(chain.sources == [.key(key), .key(other)])
         }
-        // Deriving takes seconds in a debug build.
+        // Key derivation takes seconds in a debug build.
         let chain = try await choice(["gossip-key": [Self.key], "passphrase-file": [passphrase]]).keys.chain()
         let derived = try PassphraseKey(passphrase: Array("correct horse".utf8), cluster: "regdns")
         #expect(chain.sources == [.key(key), .passphrase(derived)])
@@ -104,7 +104,7 @@ struct GossipSettingsTests {
                 "regdns: --passphrase-file \(empty): has an empty first line") == true)
     }
 
-    @Test("P2P_PSK is the passphrase, below REGDNS_PASSPHRASE_FILE and flags; the cluster's name goes into the key")
+    @Test("P2P_PSK sets the passphrase unless a passphrase file is set, and the cluster name is passed along")
     func passphraseVariable() throws {
         let folder = try TemporaryFolder()
         let file = try folder.write("passphrase", "of the file")
@@ -121,7 +121,7 @@ struct GossipSettingsTests {
     }
 
     @Test(
-        "What cannot be is refused by name",
+        "Invalid settings are rejected with an error that names the flag",
         arguments: [
             (["join": ["10.0.0.1"]], "--join: clustering is off without --gossip; add --gossip"),
             (["gossip": ["off"], "gossip-key": [key]], "--gossip-key: clustering is off without --gossip"),
@@ -186,14 +186,14 @@ struct GossipSettingsTests {
         #expect(failure?.contains(Self.key) == false && failure?.contains("; ") == true)
     }
 
-    @Test("A public address is served with a key, or when it is asked for")
+    @Test("A public gossip address requires a key or --insecure")
     func exposure() {
         for more in [["gossip-key": [Self.key]], ["insecure": ["true"]]] {
             #expect(failure(["gossip": ["192.0.2.1:1"]].merging(more) { own, _ in own }) == nil)
         }
     }
 
-    @Test("Variables of other programs are no mistake on a node without a cluster, and are told of")
+    @Test("Other programs' cluster variables cause only a warning when gossip is off")
     func foreignVariables() throws {
         let settings = try settings([:], environment: ["P2P_PSK": "secret", "A8_CLUSTER_DIR": "/tmp/sd-cluster"])
         #expect(
@@ -207,7 +207,7 @@ struct GossipSettingsTests {
         #expect(choice.directory == "/nonexistent/sd-cluster")
     }
 
-    @Test("check-config shows fingerprints in place of keys")
+    @Test("check-config shows fingerprints instead of keys")
     func checkConfig() async throws {
         let fingerprint = try GossipKey(base64: Self.key).fingerprint
         let ended = try await RegdnsProcess.run(
@@ -221,13 +221,13 @@ struct GossipSettingsTests {
         #expect(ended.output.contains("environment P2P_PSK"))
     }
 
-    @Test("Fingerprints are fixed, and differ between keys")
+    @Test("Fingerprints have a fixed length and differ between keys")
     func fingerprints() throws {
         #expect(try GossipKey(base64: Self.key).fingerprint.count == 16)
         #expect(try GossipKey(base64: Self.key).fingerprint != GossipKey(base64: Self.other).fingerprint)
     }
 
-    @Test("keygen gossip makes a key that --gossip-key takes, and another one each time")
+    @Test("keygen gossip generates a new valid key each time")
     func keygenGossip() async throws {
         let keys = [
             try await RegdnsProcess.run(["keygen", "gossip"]).output.trimmingCharacters(in: .newlines),
@@ -237,13 +237,13 @@ struct GossipSettingsTests {
         for key in keys { #expect(try GossipKey(base64: key).octets.count == 32) }
     }
 
-    @Test("keygen token makes letters that need no escapes")
+    @Test("keygen token generates a URL-safe token")
     func keygenToken() async throws {
         let token = try await RegdnsProcess.run(["keygen", "token"]).output
         #expect(token.wholeMatch(of: #/[A-Za-z0-9_-]{43}\n/#) != nil, "\(token)")
     }
 
-    @Test("Metadata come back as they were written, and others' are told apart")
+    @Test("Member metadata round-trips, and foreign metadata is rejected")
     func tags() throws {
         var tags = GossipTags(origin: 0xabc, version: "0.1.0", adminPort: 8_080, isReady: true)
         tags.take(KeyChain(keys: [try GossipKey(base64: Self.key)]))
@@ -262,7 +262,7 @@ struct GossipSettingsTests {
     }
 
     @Test(
-        "Keys are written in the form that their file has, and comments stay",
+        "Rewriting a key file preserves its format and comments",
         arguments: [
             ("K1\n", "K2\nK1\n"), ("K1", "K2\nK1\n"),
             ("# all\n\n  K1   # first\n# end\r\n", "# all\n# end\nK2\n  K1   # first\n"),
@@ -279,7 +279,7 @@ struct GossipSettingsTests {
         #expect(try GossipKey.list(file: Data(text.utf8)) == keys)
     }
 
-    @Test("A key file is replaced behind its link, with its permissions; one of other keys than known is left alone")
+    @Test("A key file is replaced through its link with the same permissions, unless it has unexpected keys")
     func keyFile() throws {
         let folder = try TemporaryFolder()
         let path = try folder.write("real", Self.key)
@@ -293,12 +293,12 @@ struct GossipSettingsTests {
         #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == path)
         #expect(try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int == 0o440)
         #expect(throws: UserError.self) { try file.write([keys[0]], known: [keys[1]]) }
-        // As many nodes with one file do: it is there already.
+        // Writing keys that the file already has succeeds, as when several nodes share one file.
         try file.write(keys, known: [keys[1]])
         #expect(try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() == ["link", "real"])
     }
 
-    @Test("A mark is the name's where that is free, else any that is; when all are taken it is shared")
+    @Test("A node takes its preferred revision marker, else any free one, and shares one if none is free")
     func mark() {
         var random = SeededRandom(seed: 1)
         #expect(RevisionMark.preferred(of: "n1") == RevisionMark.preferred(of: "n1"))

@@ -2,15 +2,15 @@ import Testing
 
 @testable import regdns
 
-@Suite("Who counts as hanging")
+@Suite("Hang detection")
 struct HangWatchTests {
-    /// What a part shows, and whether the look came late.
+    /// One sample of a component's progress counter, and whether the sample was taken late.
     struct Look {
         let count: UInt64?
         var isLate = false
     }
 
-    /// Looks at one part, and whether it hangs after the last.
+    /// A sequence of samples, and whether the component counts as hung after the last one.
     struct Row: CustomTestStringConvertible {
         let testDescription: String
         let looks: [Look]

@@ -28,7 +28,7 @@ struct KeyRotationTests {
         try await RegdnsProcess.run(["keys", "rotate", "--server", node.server.http] + flags)
     }
 
-    /// Nodes n1, n2, …, each with a key file of its own.
+    /// Starts nodes n1, n2, …, each with its own key file.
     private func cluster(_ files: [String]) async throws -> [ClusterNode] {
         var nodes: [ClusterNode] = []
         for (place, file) in files.enumerated() {
@@ -39,7 +39,7 @@ struct KeyRotationTests {
         return nodes
     }
 
-    @Test("One command changes the key of all nodes and of their files; once more, it finds nothing to do")
+    @Test("One command rotates the key on all nodes and in their files, and running it again changes nothing")
     func whole() async throws {
         let folder = try TemporaryFolder()
         let own = try ["n1", "n2", "n3"].map { try folder.write($0, Self.old + "\n") }
@@ -59,10 +59,10 @@ struct KeyRotationTests {
         for node in nodes { try await node.sees([("n1", "alive"), ("n2", "alive"), ("n3", "alive")]) }
     }
 
-    @Test("A member that refuses stops each step; the error says what is done where, and the next run goes on")
+    @Test("A refusing member stops each step, the error reports the progress, and the next run resumes")
     func goesOn() async throws {
         let folder = try TemporaryFolder()
-        // The file written beside the last one would have too long a name: that node changes its keys by SIGHUP alone.
+        // The temporary file's name would be too long, so the last node can change its keys only by SIGHUP.
         let stubborn = String(repeating: "k", count: 254)
         let own = try ["n1", "n2", stubborn].map { try folder.write($0, Self.old + "\n") }
         let nodes = try await cluster(own)
@@ -76,7 +76,7 @@ struct KeyRotationTests {
             ("the new key is in use on all members, and the old key is removed on n1, n2 but not on n3", [new]),
         ] {
             let current = rotation
-            // Members hear of each other's keys by gossip, for which one run may be too hasty.
+            // Members learn each other's keys by gossip, so a run may fail earlier than expected and must be retried.
             let error = try await eventually(place) { () -> UserError? in
                 do throws(UserError) {
                     _ = try await current.run()
@@ -97,7 +97,7 @@ struct KeyRotationTests {
         for node in nodes { #expect(try await keys(node) == [new.fingerprint]) }
     }
 
-    @Test("A member that is gone, or has a key that nobody named, stops it before anything is changed")
+    @Test("An unreachable member or an unknown key stops the rotation before any change")
     func nothingChanged() async throws {
         let folder = try TemporaryFolder()
         let nodes = try await ClusterNode.cluster(2, ["--gossip-key", Self.old])
@@ -115,7 +115,7 @@ struct KeyRotationTests {
         #expect(try await keys(nodes[0]) == before)
     }
 
-    @Test("Files that cannot be meant end with 2 and one line")
+    @Test("Invalid key files exit with status 2 and one line")
     func usage() async throws {
         let folder = try TemporaryFolder()
         let flags = try files(folder)

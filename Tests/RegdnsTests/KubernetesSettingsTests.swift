@@ -6,7 +6,7 @@ import Testing
 @testable import Catalogs
 @testable import regdns
 
-/// How a cluster of Kubernetes is named, and what follows for a server.
+/// Tests the settings that select and authenticate to a Kubernetes cluster.
 struct KubernetesSettingsTests {
     private func choice(
         _ flags: [String: [String]] = [:], _ environment: [String: String] = [:], account: ServiceAccount? = nil
@@ -22,7 +22,7 @@ struct KubernetesSettingsTests {
         return folder
     }
 
-    @Test("Without a server nothing is followed", arguments: [[:], ["catalog-kubernetes": ["off"]]])
+    @Test("The source is off without a server", arguments: [[:], ["catalog-kubernetes": ["off"]]])
     func off(_ flags: [String: [String]]) throws { #expect(try choice(flags) == nil) }
 
     @Test("The DNS TTL is set per source and cannot be 0")
@@ -40,7 +40,7 @@ struct KubernetesSettingsTests {
         #expect(throws: UserError.self) { try ttls() }
     }
 
-    @Test("By Amalgam8's variables it is as with Amalgam8")
+    @Test("Amalgam8's variables select Amalgam8's defaults")
     func amalgam8() throws {
         let environment = ["A8_K8S_URL": "http://10.0.0.1:8080/", "A8_K8S_TOKEN": "secret"]
         let found = try #require(try choice([:], environment))
@@ -64,7 +64,7 @@ struct KubernetesSettingsTests {
         #expect(found.access.warnings.count == warnings)
     }
 
-    @Test("A pod finds its server by itself, and reads its token whenever it needs it")
+    @Test("A pod discovers its API server and rereads its token on every use")
     func inCluster() async throws {
         let authority = try await TestAuthority()
         let certificate = try Data(contentsOf: URL(filePath: authority.certificate))
@@ -79,7 +79,7 @@ struct KubernetesSettingsTests {
         #expect(try found.access.token() == "one")
         try "two".write(toFile: "\(folder)/token", atomically: true, encoding: .utf8)
         #expect(try found.access.token() == "two")
-        // Nodes outside know the same cluster by its authority.
+        // Nodes outside the cluster identify it by its CA certificate.
         let text = certificate.base64EncodedString()
         let config = """
             current-context: c
@@ -120,7 +120,7 @@ struct KubernetesSettingsTests {
     }
 
     @Test(
-        "What cannot work ends the start with the reason",
+        "Invalid settings prevent startup with a reason",
         arguments: [
             (["catalog-kubernetes": "in-cluster"], "not running in a Kubernetes pod"),
             (["catalog-kubernetes": "/nowhere/config"], "does not exist"),

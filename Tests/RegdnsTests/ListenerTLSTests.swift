@@ -4,9 +4,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("TLS on the HTTP and the etcd port, as clients meet it", .timeLimit(.minutes(5)))
+@Suite("TLS on the HTTP and etcd ports with real clients", .timeLimit(.minutes(5)))
 struct ListenerTLSTests {
-    /// A server with certificates, and what clients need for it.
+    /// A server with TLS, and the files that its clients need.
     struct Secured {
         let authority: TestAuthority
         let folder: TemporaryFolder
@@ -14,7 +14,7 @@ struct ListenerTLSTests {
         let certificate: String
         let key: String
 
-        /// - Parameter asksClients: whether clients have to show a certificate.
+        /// - Parameter asksClients: Whether the server requires client certificates.
         init(days: Int = 30, asksClients: Bool = false) async throws {
             authority = try await TestAuthority()
             folder = try TemporaryFolder()
@@ -47,7 +47,7 @@ struct ListenerTLSTests {
             ).end()
         }
 
-        /// Whom the certificate is for that a new connection gets.
+        /// Returns the subject of the certificate that a new connection receives.
         func subject() async throws -> String {
             let ended = try await curl("-v", "\(server.http)/healthz")
             return ended.errors.split(separator: "\n").first { $0.contains("subject:") }.map(String.init)
@@ -55,7 +55,7 @@ struct ListenerTLSTests {
         }
     }
 
-    @Test("curl asks both ports over HTTP/1.1 and HTTP/2 alike")
+    @Test("curl reaches both ports over HTTP/1.1 and HTTP/2")
     func curl() async throws {
         let secured = try await Secured()
         let server = secured.server
@@ -91,7 +91,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("Who speaks without TLS is told so")
+    @Test("A plaintext request gets an error that says HTTPS is required")
     func plainText() async throws {
         let secured = try await Secured()
         for url in [secured.server.http, secured.server.etcd] {
@@ -107,7 +107,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("etcdctl, v2 and v3, with a certificate of its own")
+    @Test("etcdctl v2 and v3 work with a client certificate")
     func etcdctl() async throws {
         let secured = try await Secured(asksClients: true)
         let (authority, etcd) = (secured.authority, secured.server.etcd)
@@ -132,7 +132,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("The command line's verbs show a certificate, and trust the system's authorities or those of a file")
+    @Test("Client commands present a certificate and trust the system's CAs or a CA file")
     func verbsWithCertificate() async throws {
         let secured = try await Secured(asksClients: true)
         let (url, authority) = (secured.server.http, secured.authority.certificate)
@@ -167,7 +167,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("The command line's verbs, which trust the system's authorities")
+    @Test("Client commands trust the system's CAs by default")
     func verbs() async throws {
         let secured = try await Secured()
         let url = secured.server.http
@@ -182,7 +182,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("Certificates are renewed while connections live; what is broken is not taken")
+    @Test("Certificates are reloaded without closing connections, and invalid ones are ignored")
     func renewal() async throws {
         let secured = try await Secured()
         let watcher = try await ChildProcess(
@@ -200,7 +200,7 @@ struct ListenerTLSTests {
         let status = try await secured.curl("\(secured.server.http)/api/v1/status")
         #expect(status.output.contains("does not match the certificate"))
 
-        // Nobody tells the server of this.
+        // No SIGHUP is sent, so the server must detect this change itself.
         _ = try secured.folder.write("server.key", try Secured.text(second.key))
         _ = try await secured.server.process.error(containing: "reloaded TLS certificates for the listeners")
         #expect(try await secured.subject().contains("second"))
@@ -212,7 +212,7 @@ struct ListenerTLSTests {
         #expect(try await watcher.end().status == 0)
     }
 
-    @Test("The end of a certificate is a number, and a degradation two weeks before")
+    @Test("Certificate expiry is a metric, and a degradation from two weeks before")
     func ends() async throws {
         let secured = try await Secured(days: 10)
         let metrics = try await secured.curl("\(secured.server.http)/metrics").output
@@ -224,7 +224,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("64 clients at once", arguments: ["--http1.1", "--http2"])
+    @Test("The server handles 64 concurrent clients", arguments: ["--http1.1", "--http2"])
     func many(flag: String) async throws {
         let secured = try await Secured()
         for url in ["\(secured.server.http)/healthz", "\(secured.server.etcd)/version"] {
@@ -236,7 +236,7 @@ struct ListenerTLSTests {
         try await secured.end()
     }
 
-    @Test("openssl: protocols, versions, and a client that ends after its request")
+    @Test("openssl negotiates ALPN and TLS 1.2, and TLS 1.1 is rejected")
     func openssl() async throws {
         let secured = try await Secured()
         let address = secured.server.http.replacing("https://", with: "")
@@ -255,7 +255,7 @@ struct ListenerTLSTests {
     }
 
     @Test(
-        "Settings that make no server",
+        "Incomplete or invalid TLS settings are rejected",
         arguments: [
             (["--tls-cert"], "the certificate has no private key; add --tls-key"),
             (["--tls-key"], "the private key has no certificate; add --tls-cert"),

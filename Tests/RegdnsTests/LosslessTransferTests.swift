@@ -51,7 +51,7 @@ struct LosslessTransferTests {
         }
     }
 
-    /// What the APIs show, without revisions and times.
+    /// Returns the responses of all APIs, with revisions and timestamps removed.
     private func views(_ server: RunningServer) async throws -> [String] {
         var views: [String] = []
         for path in [
@@ -107,14 +107,14 @@ struct LosslessTransferTests {
         #expect(try await holders(second) == expected)
     }
 
-    @Test("Files of earlier versions import, with any status, and as Windows editors save them")
+    @Test("Files from earlier versions import, with any status and with a BOM and CRLF line endings")
     func earlierFile() async throws {
         let server = try await RunningServer()
         let lines = [
             #"{"format":"regdns registrations","version":1}"#,
             #"{"instance":{"service_name":"a","instance_id":"n:a","endpoint":{"type":"tcp","value":"10.0.0.1:1"},"#
                 + #""status":"DOWN","lease":"never"}}"#,
-            // Longer than the body of any other request may be.
+            // This exceeds the body limit of every other route.
             #"{"key":"/large","value":"\#(String(repeating: "v", count: 1_100_000))"}"#,
         ]
         let folder = try TemporaryFolder()

@@ -2,7 +2,7 @@ import Testing
 
 @testable import regdns
 
-/// Where questions and requests are told of.
+/// Tests the dnstap and tracing settings.
 @Suite struct ObservingSettingsTests {
     @Test(
         "--dnstap names a socket, a server or a file",
@@ -23,7 +23,7 @@ import Testing
         try ServeSettings(SettingValues(flags: flags, environment: environment), hostName: "host").traces
     }
 
-    @Test("OpenTelemetry's variables set up traces, and flags win over them")
+    @Test("OpenTelemetry variables configure tracing, and flags override them")
     func traces() throws {
         #expect(try choice(["OTEL_SERVICE_NAME": "names"]) == nil)
         let variables = [
@@ -38,11 +38,11 @@ import Testing
         #expect(other.addresses.place == "http://[::1]:1" && other.addresses.servers.first?.prefix == "/otlp")
         #expect(other.sample == 1)
         #expect(try self.choice(variables, ["traces": ["off"]]) == nil)
-        // It may be meant for another sampler.
+        // An unparsable argument is ignored, because it may be meant for another sampler.
         #expect(try self.choice(variables.merging(["OTEL_TRACES_SAMPLER_ARG": "10/s"]) { $1 })?.sample == 1)
     }
 
-    @Test("Traces that nobody is told of are worth a word where a flag asks for them, and not for a variable")
+    @Test("Trace settings without an endpoint cause a warning for flags but not for variables")
     func warnings() throws {
         let flags = try SettingValues(flags: ["traces-sample": ["0.5"]], environment: [:])
         #expect(TraceChoice.warnings(flags).count == 1)

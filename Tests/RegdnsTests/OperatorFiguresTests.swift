@@ -7,9 +7,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("What operators see of questions and of the process", .timeLimit(.minutes(2)))
+@Suite("Query log and process metrics", .timeLimit(.minutes(2)))
 struct OperatorFiguresTests {
-    @Test("A file of lines takes at most twice its bound, also when others move it away")
+    @Test("A rotating log file uses at most twice its limit and is recreated after removal")
     func boundedFile() throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/questions.log"
@@ -23,7 +23,7 @@ struct OperatorFiguresTests {
         #expect(throws: (any Error).self) { try BoundedFile(path: folder.path + "/no/such/file").append([]) }
     }
 
-    @Test("What the system names is not moved away when it is full")
+    @Test("A path under /dev is never rotated")
     func systemNames() throws {
         let folder = try TemporaryFolder()
         let path = try folder.write("output", "")
@@ -34,7 +34,7 @@ struct OperatorFiguresTests {
         #expect(try Data(contentsOf: URL(filePath: path)).count == 24)
     }
 
-    @Test("A process is read from the kernel's text, whatever its name")
+    @Test("Process usage is parsed from /proc, whatever the process name contains")
     func usage() throws {
         let text =
             "7 (a ) b) S 1 7 7 0 -1 4194560 10 0 0 0 250 50 0 0 20 0 9 0 1000 8192000 300 18446744073709551615 1 1\n"
@@ -45,7 +45,7 @@ struct OperatorFiguresTests {
         #expect(ProcessUsage.machineStart("cpu 1 2\nbtime 1700000000\nprocesses 5\n") == 1_700_000_000)
     }
 
-    @Test("Questions are written to a file, and the figures are there under the names that monitoring looks for")
+    @Test("Queries are logged to a file, and metrics have the conventional names")
     func fromOutside() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/questions.log"
@@ -64,7 +64,7 @@ struct OperatorFiguresTests {
         ] {
             #expect(metrics.contains(part), "\(part)")
         }
-        // Without its family's name a help text still says what is counted.
+        // Each help text must be long enough to make sense without the metric's name.
         let helps = metrics.split(separator: "\n").filter { $0.hasPrefix("# HELP regdns_dns_") }
         #expect(helps.allSatisfy { $0.split(separator: " ").dropFirst(3).count >= 3 }, "\(helps)")
 
@@ -75,7 +75,7 @@ struct OperatorFiguresTests {
         #expect(lines.contains(#""rcode":"NXDOMAIN""#) && lines.contains(#""client":"127.0.0.1""#), "\(lines)")
     }
 
-    @Test("A file that cannot be written ends the start")
+    @Test("An unwritable query log file prevents startup")
     func unwritableFile() async throws {
         let folder = try TemporaryFolder()
         let ended = try await RegdnsProcess.run([

@@ -7,7 +7,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("What operators are told")
+@Suite("Messages for operators")
 struct OperatorTextTests {
     // MARK: After `add`
 
@@ -31,7 +31,7 @@ struct OperatorTextTests {
         #expect(notes.lines().last?.hasSuffix("remove it with 'regdns delete web/one --namespace shop'") == true)
     }
 
-    @Test("Until when a registration is there, and how it stays")
+    @Test("The notice says when an instance expires and how to keep it")
     func life() {
         let remedy = "); use --keep to renew it, or --lease never to make it permanent"
         let end = "regdns: web/one: expires at 2023-11-14T22:13:50Z without a heartbeat (the lease is 30s"
@@ -44,7 +44,7 @@ struct OperatorTextTests {
         #expect(notes(kept: true).first?.contains("while this command runs") == true)
     }
 
-    @Test("What the server says of the DNS is told")
+    @Test("The notice includes the server's DNS name or its reason for not resolving")
     func saidByTheServer() {
         #expect(
             notes(silence: "its namespace has no domain").first
@@ -56,7 +56,7 @@ struct OperatorTextTests {
     }
 
     @Test(
-        "Endpoints that the DNS never answers are told, with the reason",
+        "An endpoint that cannot resolve is reported with the reason",
         arguments: [
             ("10.0.0.8:abc", #""abc" is not a valid port"#), ("10.0.0.8:", #""" is not a valid port"#),
             (":8000", "no host"),
@@ -75,16 +75,16 @@ struct OperatorTextTests {
     }
 
     @Test(
-        "Endpoints that it answers are not",
+        "A valid endpoint causes no DNS notice",
         arguments: ["10.0.0.8", "10.0.0.8:80", "[fd00::1]:80", "fd00::1", "db.example:5432", "https://db.example/x"])
     func answeredEndpoints(endpoint: String) {
         #expect(notes(endpoint: endpoint).count == 1)
     }
 
-    // MARK: At the start
+    // MARK: At startup
 
     @Test(
-        "A listener that cannot be had is told with what helps",
+        "A failure to bind a listener includes specific advice",
         arguments: [
             ("bind: Permission denied", "CAP_NET_BIND_SERVICE"), ("permission denied", "CAP_NET_BIND_SERVICE"),
             ("bind: Operation not permitted", "CAP_NET_BIND_SERVICE"),
@@ -101,7 +101,7 @@ struct OperatorTextTests {
     }
 
     @Test(
-        "Doors that others can reach are warned of, by the name that the user gave them",
+        "Exposed listeners cause a warning that names their flag and address",
         arguments: [
             (["etcd": ["0.0.0.0:2379"]], ["--etcd 0.0.0.0:2379"]), (["etcd": ["[::]:2379"]], ["--etcd [::]:2379"]),
             (["etcd": ["127.0.0.1:1", "10.0.0.1:2"]], ["--etcd 10.0.0.1:2"]),
@@ -121,7 +121,7 @@ struct OperatorTextTests {
 
     // MARK: Help
 
-    @Test("Settings that are not available say so in the help, and those that are do not")
+    @Test("The help marks exactly the unavailable settings as unavailable")
     func marks() throws {
         let mark = "not available in this version"
         for spec in SettingTable.all {
@@ -138,9 +138,9 @@ struct OperatorTextTests {
         #expect(help("insecure") == SettingTable.byName["insecure"]?.help)
     }
 
-    // MARK: Ends of leases
+    // MARK: Lease expiry
 
-    @Test("Few registrations that end have a line each, many have one together", arguments: [1, 5, 6, 2_000])
+    @Test("A few expired instances are logged individually, and many are logged as one line", arguments: [1, 5, 6, 2_000])
     func ends(count: Int) throws {
         let clock = VirtualClock()
         let registry = Registry(

@@ -6,14 +6,14 @@ import Testing
 @testable import regdns
 
 /// Scripts rely on docs/reference/cli-json.md, so each command's output is compared with its table on that page.
-@Suite("The page about JSON output", .timeLimit(.minutes(3)))
+@Suite("JSON output reference page", .timeLimit(.minutes(3)))
 struct OutputPageTests {
     private struct Member {
         let types: Set<String>
         let isOptional: Bool
     }
 
-    /// By command, then by member.
+    /// Parses the page's tables, keyed by command and then by field.
     private static func page() throws -> [String: [String: Member]] {
         let page = TestFiles.tests.deletingLastPathComponent().appending(path: "docs/reference/cli-json.md")
         var commands: [String: [String: Member]] = [:]
@@ -39,7 +39,7 @@ struct OutputPageTests {
         }
     }
 
-    /// Compares what is there with the table, from a place on downwards.
+    /// Recursively compares the value at `path` with the command's table.
     private func check(_ value: JSONValue, _ path: String, _ table: [String: Member], _ command: String) {
         if !path.isEmpty, !path.hasSuffix("[]") {
             guard let member = table[path] else {
@@ -55,7 +55,7 @@ struct OutputPageTests {
         }
         switch value {
         case .array(let elements):
-            // Lists that are as another one have no rows of their own.
+            // A list that the page describes by reference to another one has no rows of its own.
             guard path.isEmpty || table.keys.contains(where: { $0.hasPrefix(path + "[].") }) else { return }
             for element in elements { check(element, path + "[]", table, command) }
         case .object(let members):
@@ -71,7 +71,7 @@ struct OutputPageTests {
         }
     }
 
-    @Test("Each command prints the members that the page has, with their types")
+    @Test("Each command prints the documented fields with the documented types")
     func members() async throws {
         let page = try Self.page()
         let folder = try TemporaryFolder()

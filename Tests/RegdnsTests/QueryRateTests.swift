@@ -3,12 +3,12 @@ import Testing
 
 @testable import regdns
 
-@Suite("How long answers take")
+@Suite("DNS latency percentiles")
 struct QueryRateTests {
     @Test(
-        "Shares of answers are estimated within their range",
+        "Percentiles are interpolated within their bucket",
         arguments: [
-            // Ranges end at 10, 25, 50, 100, 250, 500 µs, 1 ms, ….
+            // The buckets end at 10, 25, 50, 100, 250, 500 µs, 1 ms, and so on.
             ([100], 0.5, 0.005), ([100], 0.99, 0.0099), ([0, 10], 0.5, 0.0175), ([50, 50], 0.5, 0.01),
             ([50, 50], 0.75, 0.0175), ([], 0.5, nil), ([0, 0], 0.5, nil),
         ] as [([UInt64], Double, Double?)])
@@ -18,7 +18,7 @@ struct QueryRateTests {
         #expect((found ?? -1) - (milliseconds ?? -1) < 1e-9 && (milliseconds ?? -1) - (found ?? -1) < 1e-9)
     }
 
-    @Test("What took longer than all ranges counts as the longest")
+    @Test("Latencies above the last bucket are reported as its upper bound")
     func beyond() {
         let answers = [UInt64](repeating: 0, count: LatencyCounts.bounds.count) + [3]
         #expect(LatencyCounts.milliseconds(of: 0.5, among: answers) == 10_000)

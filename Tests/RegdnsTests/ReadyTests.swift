@@ -4,10 +4,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("The health check")
+@Suite("regdns ready")
 struct ReadyTests {
     @Test(
-        "The server of a container is found by its command line",
+        "A container's server is found from the command line of PID 1",
         arguments: [
             (["/usr/bin/regdns", "serve"], .at(url: "http://127.0.0.1:8080")),
             (["regdns", "serve", "--http", "0.0.0.0:9000"], .at(url: "http://127.0.0.1:9000")),
@@ -25,7 +25,7 @@ struct ReadyTests {
         #expect(try OwnServer.read(line) == server)
     }
 
-    @Test("A server without a port that could be asked is told of")
+    @Test("A server without a fixed HTTP port is an error")
     func withoutPort() {
         for http in ["off", "127.0.0.1:0"] {
             let error = #expect(throws: UserError.self) { try OwnServer.read(["regdns", "serve", "--http", http]) }
@@ -33,7 +33,7 @@ struct ReadyTests {
         }
     }
 
-    @Test("It ends with 0 when the server is ready, and waits for that")
+    @Test("The command exits with 0 when the server is ready, and validates --wait")
     func ready() async throws {
         let asked = try await RegdnsProcess(["ready", "--server", "127.0.0.1:9", "--wait", "x"]).end()
         #expect(asked.status == 2 && asked.errors.hasPrefix("regdns: --wait: 'x' is not a valid duration"))
@@ -42,7 +42,7 @@ struct ReadyTests {
         #expect(ended.status == 0 && ended.output.contains(#""ready":true"#), "\(ended)")
     }
 
-    @Test("Who may not open the engine's socket is told who may")
+    @Test("A permission error on the Docker socket says which user or group has access")
     func socket() {
         let group = EngineSocket.refusal("/tmp/docker.sock", owner: 0, group: 998, mode: 0o660, user: 65_532)
         #expect(

@@ -5,7 +5,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("Where Redis is")
+@Suite("Redis store settings")
 struct RedisServersTests {
     private func servers(
         _ address: String, _ flags: [String: [String]] = [:], environment: [String: String] = [:]
@@ -19,7 +19,7 @@ struct RedisServersTests {
     }
 
     @Test(
-        "Addresses are read",
+        "Redis addresses are parsed",
         arguments: [
             ("10.0.0.1", ["10.0.0.1:6379"], nil, 0, nil),
             ("redis://[::1]:7000/3", ["[::1]:7000"], nil, 3, nil),
@@ -40,7 +40,7 @@ struct RedisServersTests {
     }
 
     @Test(
-        "What cannot be meant is refused with a remedy",
+        "Invalid Redis settings are rejected with a reason",
         arguments: [
             ("http://h:2379", [:], "invalid Redis URL"), ("redis://h:99999", [:], "invalid Redis URL"),
             ("redis://h/x", [:], "invalid Redis URL"), ("redis://u@h", [:], "invalid Redis URL"),
@@ -67,7 +67,7 @@ struct RedisServersTests {
         #expect(server.credentials == .init(password: "data"))
     }
 
-    @Test("Amalgam8's variables name it, and SkyDNS's do not")
+    @Test("Amalgam8's variables configure Redis, and SkyDNS's do not")
     func variables() throws {
         let environment = [
             "A8_STORE": "redis", "A8_STORE_ADDRESS": "10.0.0.1:6379", "A8_STORE_PASSWORD": "pw",

@@ -6,7 +6,7 @@ import Testing
 
 @testable import regdns
 
-/// The real program, started as a user starts it; killed when the test lets go of it.
+/// A real `regdns` child process, which is killed on deinitialization.
 final class RegdnsProcess: Sendable {
     private let child: ChildProcess
 
@@ -17,7 +17,7 @@ final class RegdnsProcess: Sendable {
         return tests.deletingLastPathComponent().appending(path: "regdns")
     }()
 
-    /// Starts it with a clean environment besides the variables given.
+    /// Starts the process with a minimal environment plus `environment`.
     init(_ arguments: [String], environment: [String: String] = [:]) async throws {
         child = try await ChildProcess(
             Self.binary.path(), arguments,
@@ -26,7 +26,7 @@ final class RegdnsProcess: Sendable {
 
     deinit { child.signal(SIGKILL) }
 
-    /// Runs it to its end.
+    /// Runs the process until it exits.
     static func run(
         _ arguments: [String], environment: [String: String] = [:]
     ) async throws -> ChildProcess.Ended {
@@ -35,23 +35,23 @@ final class RegdnsProcess: Sendable {
 
     var pid: Int32 { child.pid }
 
-    /// Whether it has said so.
+    /// Whether the process has printed its ready line.
     var isReady: Bool { child.output.text.contains("regdns ready ") }
 
-    /// All errors so far.
+    /// Everything written to standard error so far.
     var errors: String { child.errors.text }
 
     func signal(_ number: Int32) { child.signal(number) }
 
-    /// Waits for the end.
+    /// Waits for the process to exit.
     func end() async throws -> ChildProcess.Ended { try await child.end() }
 
-    /// The first line of its output that begins so.
+    /// Waits for the first line on standard output that begins with `start`.
     func line(beginning start: String) async throws -> String {
         try await child.output.line(beginning: start, within: child.patience)
     }
 
-    /// The first line of its errors that contains the text.
+    /// Waits for the first line on standard error that contains `text`.
     func error(containing text: String) async throws -> String {
         try await child.errors.line(containing: text, within: child.patience)
     }
@@ -60,12 +60,12 @@ final class RegdnsProcess: Sendable {
 /// A running server on ports that the kernel chose.
 struct RunningServer: Sendable {
     let process: RegdnsProcess
-    /// `HOST:PORT` by the names of the start line.
+    /// The `HOST:PORT` of each listener, keyed by its name in the ready line.
     let addresses: [String: String]
 
-    /// Starts `serve` with all listeners on port 0, nothing forwarded, and the flags given.
+    /// Starts `serve` with `flags`, all listeners on port 0 and forwarding off.
     ///
-    /// - Parameter http: where others expect it.
+    /// - Parameter http: The HTTP address, for tests that need a fixed one.
     init(
         _ flags: [String] = [], http: String = "127.0.0.1:0", environment: [String: String] = [:]
     ) async throws {
@@ -93,12 +93,12 @@ struct RunningServer: Sendable {
 
     var dns: String { addresses["dns"] ?? "" }
 
-    /// The status of a GET.
+    /// Sends a GET request and returns the status code.
     func get(_ path: String) async throws -> Int {
         try await ServerClient(server: try ServerURL(http), token: nil).send(.GET, path).status
     }
 
-    /// Runs a client verb against it.
+    /// Runs a client command against this server.
     func run(_ arguments: String...) async throws -> ChildProcess.Ended {
         let target = arguments.first == "lookup" ? ["--dns", dns] : ["--server", http]
         return try await RegdnsProcess.run(arguments + target)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("The command line of Registrator")
+@Suite("Registrator emulation")
 struct RegistratorProgramTests {
     private static let socket = ["DOCKER_HOST": "unix:///d"]
 
@@ -13,7 +13,7 @@ struct RegistratorProgramTests {
         try .read(line.split(separator: " ").map(String.init), environment: environment)
     }
 
-    @Test("Its flags say what those of the server say")
+    @Test("Registrator's flags map to the server's settings")
     func flags() throws {
         let plain = try read("consul:")
         #expect("\(plain.docker.origin) \(plain.address.origin)" == "unix:///d http://127.0.0.1:8500")
@@ -34,7 +34,7 @@ struct RegistratorProgramTests {
     }
 
     @Test(
-        "What it cannot mean is told in its own words",
+        "Errors name Registrator's flags instead of regdns settings",
         arguments: [
             ("", "regdns: registrator: the registry URL is missing; use 'registrator [FLAGS] REGISTRY'"),
             ("consul: x", "regdns: registrator: expected 1 argument after the flags, got 2"),
@@ -53,7 +53,7 @@ struct RegistratorProgramTests {
         #expect(error?.description.hasPrefix(expected) == true, "\(error?.description ?? "")")
     }
 
-    @Test("An engine that it cannot mean is told by its variable")
+    @Test("An invalid engine address is reported under DOCKER_HOST")
     func engine() {
         let error = #expect(throws: UserError.self) { try read("consul:", ["DOCKER_HOST": "d"]) }
         #expect(error?.description.hasPrefix("regdns: DOCKER_HOST: 'd' is not a valid Docker engine address") == true)

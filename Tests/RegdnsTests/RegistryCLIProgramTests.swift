@@ -11,18 +11,18 @@ import Testing
 
 @testable import regdns
 
-@Suite("registry-cli, as PhysarumSM's users type it")
+@Suite("registry-cli emulation")
 struct RegistryCLIProgramTests {
     private static let id = String(repeating: "0f", count: 32)
     private static let digest = "sha256:" + String(repeating: "ab", count: 32)
     private static let config = #"{"NetworkSoftReq":{"RTT":400},"CpuReq":1,"DockerConf":{"Cmd":"./web"}}"#
 
-    /// What an engine says of the image that the tests name.
+    /// The engine's description of the test image.
     private static let record = """
         {"Id":"sha256:\(id)","RepoDigests":["127.0.0.1:5000/team/web@\(digest)"]}
         """
 
-    /// A folder with a configuration and a `docker` that writes down how it is called, and builds nothing.
+    /// A directory with a service configuration and a fake `docker` that only records its arguments.
     private struct Workplace {
         let folder: TemporaryFolder
         let config: String
@@ -59,7 +59,7 @@ struct RegistryCLIProgramTests {
         }
     }
 
-    /// A server as its users name it.
+    /// Returns the server's address as a multiaddress.
     private static func place(_ server: RunningServer) -> String {
         "/ip4/127.0.0.1/tcp/" + (server.addresses["http"]?.split(separator: ":").last ?? "")
     }
@@ -70,7 +70,7 @@ struct RegistryCLIProgramTests {
 
     // MARK: Reading
 
-    @Test("Definitions are shown, and deleted")
+    @Test("Definitions can be shown, listed and deleted")
     func reading() async throws {
         let server = try await RunningServer()
         let definition =
@@ -80,7 +80,7 @@ struct RegistryCLIProgramTests {
             #expect(try await client(server).send(.PUT, path, json: Array(definition.utf8)).status == 201)
         }
         func run(_ arguments: String...) async throws -> ChildProcess.Ended {
-            // Nobody is there at the first address.
+            // Nothing listens on the first address.
             let port = try await FreePorts.take(1)[0]
             return try await RegdnsProcess.run(
                 [
@@ -107,7 +107,7 @@ struct RegistryCLIProgramTests {
     }
 
     @Test(
-        "What cannot be meant is refused with the original's status",
+        "Invalid command lines exit with the original program's status",
         arguments: [
             (["list"], 1, "-bootstrap: is required unless P2P_BOOTSTRAPS is set"),
             (["-bootstrap", "127.0.0.1:8080", "list"], 1, "'127.0.0.1:8080' is not a valid server address"),
@@ -122,7 +122,7 @@ struct RegistryCLIProgramTests {
         #expect(ended.status == status && ended.errors.contains(words), "\(ended)")
     }
 
-    @Test("It says what it takes", arguments: [["--help"], ["add", "-h"]])
+    @Test("The help lists the flags", arguments: [["--help"], ["add", "-h"]])
     func help(_ arguments: [String]) async throws {
         let ended = try await RegdnsProcess.run(["registry-cli"] + arguments)
         #expect(ended.status == 0 && ended.output.hasPrefix("registry-cli ") && ended.output.contains("\n  -"))
@@ -130,7 +130,7 @@ struct RegistryCLIProgramTests {
 
     // MARK: Adding
 
-    @Test("An image is built, pushed and defined, and what others say of the service stays")
+    @Test("add builds, pushes and defines an image, preserving other fields of the definition")
     func adding() async throws {
         let server = try await RunningServer()
         let place = try Workplace()
@@ -165,7 +165,7 @@ struct RegistryCLIProgramTests {
     }
 
     @Test(
-        "Flags say what docker is asked for, and what is defined",
+        "Flags select the docker commands and the stored content hash",
         arguments: [
             (["-no-add"], ["build --tag 127.0.0.1:5000/team/web:1 -"], nil),
             (["-use-existing-image"], ["pull IMAGE", "image inspect IMAGE"], "f01551220" + id),
@@ -185,7 +185,7 @@ struct RegistryCLIProgramTests {
         }
     }
 
-    @Test("A step that fails ends it, and nothing is defined", arguments: ["build", "push", "image"])
+    @Test("A failing docker command aborts add without storing a definition", arguments: ["build", "push", "image"])
     func failure(_ verb: String) async throws {
         let server = try await RunningServer()
         let place = try Workplace(failsAt: verb)
@@ -195,7 +195,7 @@ struct RegistryCLIProgramTests {
         #expect(try await client(server).send(.GET, "/api/v1/definitions/web").status == 404)
     }
 
-    @Test("regdns builds images by the same configuration")
+    @Test("regdns define --build accepts the same configuration")
     func defining() async throws {
         let server = try await RunningServer()
         let place = try Workplace()
@@ -212,7 +212,7 @@ struct RegistryCLIProgramTests {
         #expect(definition.member("content_hash")?.stringValue == "f01551220" + Self.id)
     }
 
-    @Test("Without the docker program it says what is missing")
+    @Test("A missing Docker CLI is reported")
     func noDocker() async throws {
         let server = try await RunningServer()
         let place = try Workplace()
@@ -285,7 +285,7 @@ struct RegistryCLIProgramTests {
     }
 
     @Test(
-        "Engines that are reached in other ways are refused", arguments: ["ssh://host", "tcp://", "/run/docker.sock"])
+        "Unsupported DOCKER_HOST values are rejected", arguments: ["ssh://host", "tcp://", "/run/docker.sock"])
     func engines(_ host: String) {
         #expect(throws: UserError.self) { try DockerEngine(environment: ["DOCKER_HOST": host]) }
     }

@@ -4,10 +4,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("The command line of RackHD's registry")
+@Suite("RackHD registry emulation")
 struct RegistryProgramTests {
     @Test(
-        "Its flags are read as it reads them",
+        "Flags are parsed as in the original",
         arguments: [
             ([], nil, "dc1"), (["-address", "10.0.0.1:8501"], "http://10.0.0.1:8501", "dc1"),
             (["--address=consul", "-datacenter", "dc2"], "http://consul:8500", "dc2"),
@@ -19,7 +19,7 @@ struct RegistryProgramTests {
     }
 
     @Test(
-        "What it cannot mean is told",
+        "Invalid command lines are rejected",
         arguments: [
             (["x"], "regdns: command line: 'x' is not a flag of registry"),
             (["-address", "a b"], "regdns: -address: 'a b' is not a valid Consul address"),
@@ -31,7 +31,7 @@ struct RegistryProgramTests {
         #expect(error?.description.hasPrefix(expected) == true, "\(error?.description ?? "")")
     }
 
-    @Test("Its file is looked for where that program looks")
+    @Test("registry.json is searched for in the same directories as in the original")
     func folders() {
         let variables = ["HOME": "/home/u", "GOPATH": ""]
         #expect(
@@ -42,13 +42,13 @@ struct RegistryProgramTests {
     }
 }
 
-@Suite("Settings of SSDP")
+@Suite("SSDP settings")
 struct SSDPSettingsTests {
     private func read(_ flags: [String: [String]]) throws(UserError) -> SSDPChoice? {
         try SSDPChoice(SettingValues(flags: flags, environment: [:]))
     }
 
-    @Test("Interfaces are a list, or all; without one nothing is heard")
+    @Test("Interfaces are a list or 'all', and the source is off without one")
     func interfaces() throws {
         #expect(try read([:]) == nil)
         #expect(try read(["catalog-ssdp": ["off"]]) == nil)
@@ -59,13 +59,13 @@ struct SSDPSettingsTests {
         #expect(try read(["catalog-ssdp": ["eth0"], "catalog-ssdp-search": ["1s"]])?.search == .seconds(10))
     }
 
-    @Test("What is no interface is told", arguments: ["a/b", "much-too-long-name", "all,eth0"])
+    @Test("Invalid interface names are rejected", arguments: ["a/b", "much-too-long-name", "all,eth0"])
     func errors(_ name: String) {
         let error = #expect(throws: UserError.self) { try read(["catalog-ssdp": [name]]) }
         #expect(error?.description.hasPrefix("regdns: --catalog-ssdp: ") == true)
     }
 
-    @Test("A setting that says nothing is told")
+    @Test("A setting without effect causes a warning")
     func warnings() throws {
         let values = try SettingValues(flags: ["catalog-ssdp-search": ["1m"]], environment: [:])
         #expect(SSDPChoice.warnings(values).count == 1)

@@ -7,13 +7,15 @@ import Testing
 
 @testable import regdns
 
-@Suite("registry-service, as PhysarumSM's users type it")
+@Suite("registry-service emulation")
 struct RegistryServiceProgramTests {
     private typealias Wish = RegistryServiceProgram.Wish
 
+    /// Builds an expected result.
+    ///
     /// - Parameters:
-    ///   - typed: beside the variable that the program has read itself.
-    ///   - defaults: beside the port with metrics.
+    ///   - typed: The overriding variables, in addition to the cleared `P2P_BOOTSTRAPS`.
+    ///   - defaults: The default variables, in addition to the metrics address.
     private static func wish(
         _ typed: [String: String] = [:], _ defaults: [String: String] = ["REGDNS_GOSSIP": "0.0.0.0:7946"],
         warning: String? = nil
@@ -24,7 +26,7 @@ struct RegistryServiceProgramTests {
     }
 
     @Test(
-        "Flags are settings of the server",
+        "Flags map to server settings",
         arguments: [
             (["-bootstrap", "/ip4/10.0.0.1/tcp/7946"], wish(["REGDNS_JOIN": "10.0.0.1:7946"])),
             (
@@ -54,7 +56,7 @@ struct RegistryServiceProgramTests {
     }
 
     @Test(
-        "What cannot be meant is refused by name",
+        "Invalid command lines are rejected with an error that names the flag",
         arguments: [
             ([], "-bootstrap: is required unless P2P_BOOTSTRAPS is set"),
             (["-bootstrap", "10.0.0.1:7946"], "-bootstrap: '10.0.0.1:7946' is not a valid node address"),
@@ -72,7 +74,7 @@ struct RegistryServiceProgramTests {
         #expect(error?.description.contains(words) == true, "\(error?.description ?? "")")
     }
 
-    @Test("Its variables are settings that the server takes")
+    @Test("The server accepts the generated variables")
     func variables() throws {
         let wish = try RegistryServiceProgram.read([
             "-new-etcd-cluster", "-bootstrap", "/ip4/10.0.0.1/tcp/7946", "-psk", "sesame", "-etcd-client-port", "1",
@@ -85,7 +87,7 @@ struct RegistryServiceProgramTests {
         #expect(settings.warnings.isEmpty, "\(settings.warnings)")
     }
 
-    @Test("It serves, with a port for metrics alone")
+    @Test("The server starts with a separate metrics-only port")
     func serving() async throws {
         let own = ["REGDNS_DNS": "127.0.0.1:0", "REGDNS_HTTP": "127.0.0.1:0", "REGDNS_FORWARD": "off"]
         let process = try await RegdnsProcess(
@@ -109,7 +111,7 @@ struct RegistryServiceProgramTests {
         #expect(try await process.end().status == 0)
     }
 
-    @Test("Nodes that share a passphrase are one registry")
+    @Test("Nodes that share a passphrase form a cluster")
     func cluster() async throws {
         let own = [
             "REGDNS_DNS": "127.0.0.1:0", "REGDNS_HTTP": "127.0.0.1:0", "REGDNS_ETCD": "off", "REGDNS_FORWARD": "off",

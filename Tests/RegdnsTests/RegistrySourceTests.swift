@@ -8,10 +8,10 @@ import Testing
 
 @testable import regdns
 
-/// Other registries as sources, with a second regdns in their place.
-@Suite("Registries as sources")
+/// Tests the Eureka and Consul sources, with a second regdns acting as the remote registry.
+@Suite("Eureka and Consul sources")
 struct RegistrySourceTests {
-    /// What a regdns is taken for.
+    /// The registry that the second regdns emulates.
     enum Kind: String, CaseIterable, Sendable {
         case eureka, consul
 
@@ -42,7 +42,7 @@ struct RegistrySourceTests {
         }
     }
 
-    @Test("Instances come, change and go with their registry; its restart takes nothing away", arguments: Kind.allCases)
+    @Test("Instances follow the remote registry's changes and survive its restart", arguments: Kind.allCases)
     func life(kind: Kind) async throws {
         let address = "127.0.0.1:\(try await FreePorts.take(1)[0])"
         let there = try await RunningServer(["--node", "there"], http: address)
@@ -64,7 +64,7 @@ struct RegistrySourceTests {
             try await here.source().member("state")?.stringValue == "lost" ? true : nil
         }
         #expect(try await here.endpoints() == ["10.0.0.1:82"])
-        // It has forgotten everything, and its clients come back one after the other.
+        // The restarted registry is empty, and its clients register again one by one.
         let again = try await RunningServer(["--node", "there"], http: address)
         try await kind.register("c", port: 83, at: again)
         try await here.has(["10.0.0.1:82", "10.0.0.1:83"])
@@ -75,7 +75,7 @@ struct RegistrySourceTests {
     }
 
     @Test(
-        "Two registries that mirror each other have each instance once, and lose it with its owner",
+        "Two registries that mirror each other list each instance once and drop it when its owner does",
         arguments: Kind.allCases)
     func mutual(kind: Kind) async throws {
         let ports = try await FreePorts.take(2).map { "127.0.0.1:\($0)" }
@@ -85,7 +85,7 @@ struct RegistrySourceTests {
         try await kind.register("b", port: 81, at: other)
         let both = ["10.0.0.1:80", "10.0.0.1:81"]
         for server in [one, other] { try await server.has(both) }
-        // Whoever took back its own would have it by now: what came last has made the round.
+        // Once these later instances have made the round trip, any echoed duplicate would have appeared too.
         try await kind.register("c", port: 82, at: one)
         try await other.has(both + ["10.0.0.1:82"])
         try await kind.register("d", port: 83, at: other)
@@ -99,7 +99,7 @@ struct RegistrySourceTests {
         for server in [one, other] { try await server.has([]) }
     }
 
-    @Test("The next server is asked when one is away, and over TLS only who is trusted")
+    @Test("The source fails over to the next server and rejects an untrusted certificate")
     func failover() async throws {
         let authority = try await TestAuthority()
         let identity = try await authority.issue("there", names: "IP:127.0.0.1")
@@ -124,7 +124,7 @@ struct RegistrySourceTests {
         #expect(problem.contains("refused the connection; \(there.http) cannot be reached: "), "\(problem)")
     }
 
-    @Test("An index of Consul that falls is begun again")
+    @Test("The source resynchronizes when the Consul index goes backwards")
     func fallingIndex() async throws {
         try await ScriptedConsul.run(["web": [80]], index: 100) { consul, url in
             let here = try await RunningServer(["--catalog-consul", url])
@@ -140,7 +140,7 @@ struct RegistrySourceTests {
         }
     }
 
-    @Test("More services than questions take turns")
+    @Test("Services are polled in rotation when they exceed the limit on blocking queries")
     func manyServices() async throws {
         let names = (1...150).map { "s\($0)" }
         var services = Dictionary(uniqueKeysWithValues: zip(names, (1...150).map { [$0] }))
@@ -152,12 +152,12 @@ struct RegistrySourceTests {
             _ = try await eventually("all changes") {
                 try await here.endpoints().allSatisfy { $0.hasPrefix("10.0.0.1:1") && $0.utf8.count == 13 } ? true : nil
             }
-            // Services, new ones among them, and the question for their names.
+            // The margin covers queries for newly found services and the query for the service list.
             #expect(consul.heldMax <= ConsulCatalog.questionsMax + 17)
         }
     }
 
-    @Test("In a cluster one node writes; when it dies or loses the source, another goes on, and nothing flickers")
+    @Test("One cluster node writes a source's instances, and another takes over without a gap")
     func cluster() async throws {
         let there = try await RunningServer(["--auth", "trusted"])
         let body = #"{"ID":"a","Name":"web","Address":"10.0.0.1","Port":80}"#
@@ -167,7 +167,7 @@ struct RegistrySourceTests {
             #expect(reply.status == 200)
         }
         try await tell("register", body)
-        // Of the same servers one node may not read anything.
+        // All nodes use the same source, but n1 has no token and cannot read it.
         let known = Kind.consul.flags(there.http.replacing("http://", with: "http://t@"))
         let first = try await ClusterNode("n1", Kind.consul.flags(there.http))
         let second = try await ClusterNode("n2", join: [first], known)
@@ -212,7 +212,7 @@ extension RunningServer {
         return try JSONValue.parse(try await client.send(.GET, path).body)
     }
 
-    /// The endpoints of all instances, each as often as it is there.
+    /// Returns the sorted endpoints of all instances, including duplicates.
     fileprivate func endpoints() async throws -> [String] {
         let list = try await ask("/api/v1/instances").member("instances")?.arrayValue ?? []
         return list.compactMap { $0.member("endpoint")?.member("value")?.stringValue }.sorted()

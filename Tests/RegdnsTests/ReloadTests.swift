@@ -11,9 +11,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("Settings that change at SIGHUP", .timeLimit(.minutes(2)))
+@Suite("Reloading settings on SIGHUP", .timeLimit(.minutes(2)))
 struct ReloadTests {
-    /// A server with a settings file that a test writes anew.
+    /// A server with a configuration file that the test rewrites.
     private struct Server {
         let folder: TemporaryFolder
         let process: RegdnsProcess
@@ -44,7 +44,7 @@ struct ReloadTests {
         }
     }
 
-    /// Another value for each setting that can change, so that a part of the server has to take it.
+    /// A non-default value for every reloadable setting, so that some component must apply each one.
     private static func others(_ folder: String) -> [String: String] {
         [
             "trusted-proxies": "10.0.0.0/8", "zones": folder, "zone": "one.test=\(folder)/one", "ttl": "61",
@@ -58,7 +58,7 @@ struct ReloadTests {
         ]
     }
 
-    @Test("All that the table calls reloadable change, and the manual names them", arguments: [false, true])
+    @Test("Every reloadable setting is applied on reload and listed in the manual", arguments: [false, true])
     func all(inCluster: Bool) async throws {
         let names = SettingTable.all.filter(\.isReloadable).map(\.name).sorted()
         #expect(names == Self.others("").keys.sorted())
@@ -75,7 +75,7 @@ struct ReloadTests {
             guarded, ["--namespace-domain", "team=team.test"] + (inCluster ? ["--gossip", "127.0.0.1:0"] : []))
         _ = try server.folder.write("one", "$ORIGIN one.test.\n$TTL 5\n@ SOA ns me 1 2 3 4 5\n@ NS ns\n")
         var others = Self.others(server.folder.path)
-        // They are refused without a cluster.
+        // Cluster settings are rejected without gossip.
         if !inCluster { for spec in ClusterSettings.settings { others[spec.name] = nil } }
         try server.change(others.map { "\($0): \($1)\n" }.sorted().joined())
         for name in others.keys { _ = try await server.process.error(containing: #""setting":"\#(name)""#) }
@@ -83,7 +83,7 @@ struct ReloadTests {
         #expect(!log.contains("requires a restart") && !log.contains("keeping the current settings"), "\(log)")
     }
 
-    @Test("What has changed is what the next question and the next request get")
+    @Test("Reloaded settings affect the next query and the next request")
     func effects() async throws {
         let server = try await Server("forward: off\n")
         let client = try server.client()
@@ -115,7 +115,7 @@ struct ReloadTests {
             try await server.ask("one.test", .soa).rcode == .noError ? true : nil
         }
 
-        // Back to the defaults: what the file does not say any more.
+        // Settings removed from the file return to their defaults.
         try server.change("forward: off\n")
         _ = try await server.process.error(containing: "setting=zone source=default")
         #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 3600)
@@ -124,7 +124,7 @@ struct ReloadTests {
         }
     }
 
-    @Test("A file that is wrong changes nothing and says why")
+    @Test("An invalid file changes nothing and logs the reason")
     func broken() async throws {
         let server = try await Server("forward: off\nttl: 50\n")
         let cases = [
@@ -149,7 +149,7 @@ struct ReloadTests {
         #expect(status.output.contains("the previous settings remain in effect"))
     }
 
-    @Test("What needs a restart is named, and the rest of the file changes")
+    @Test("Settings that need a restart are reported, and the others are applied")
     func restart() async throws {
         let server = try await Server("forward: off\n", ["--ttl", "70", "--namespace-domain", "team=team.test"])
         try server.change(
@@ -159,7 +159,7 @@ struct ReloadTests {
             domain.contains("warning") && domain.contains("requires a restart") && domain.contains("now=other.test"))
         #expect(try await server.process.error(containing: "setting=namespace-clients ").contains("requires a restart"))
         #expect(try await server.process.error(containing: "setting=min-ttl ").contains("notice"))
-        // The flag wins as it did at the start, and says nothing new.
+        // The flag still overrides the file, so no change is logged.
         #expect(try await server.ask("skydns.local", .soa).answers.first?.ttl == 70)
         #expect(!server.process.errors.contains("setting=ttl "))
         let status = try await RegdnsProcess.run(["status", "--server", "http://" + (server.addresses["http"] ?? "")])

@@ -5,7 +5,7 @@ import Testing
 @Suite("Programs that regdns replaces")
 struct ReplacedProgramTests {
     @Test(
-        "They are called by a link, or behind regdns",
+        "A program is selected by a link name, a subcommand or its arguments",
         arguments: [
             (["/usr/bin/registry-cli", "list"], .registryCLI, ["list"]),
             (["registry-service"], .registryService, []),
@@ -13,7 +13,7 @@ struct ReplacedProgramTests {
             (["regdns", "a8registry", "--store", "redis"], .a8registry, ["--store", "redis"]),
             (["/opt/registry-cli/regdns", "list"], nil, []), (["regdns", "serve", "registry-cli"], nil, []),
             (["regdns"], nil, []),
-            // As images are run.
+            // Container images pass only the arguments.
             (["regdns", "consul://10.0.0.5:8500"], .registrator, ["consul://10.0.0.5:8500"]),
             (["regdns", "consul:"], .registrator, ["consul:"]),
             (["regdns", "zookeeper://h/p"], .registrator, ["zookeeper://h/p"]),
@@ -38,7 +38,7 @@ struct ReplacedProgramTests {
     ]
 
     @Test(
-        "Flags are read as Go reads them",
+        "Flags are parsed like Go's flag package",
         arguments: [
             (["-a", "1", "--a=2", "-a=", "x"], ["a": ["1", "2", ""]], ["x"]),
             (["x", "-a", "1"], [:], ["x", "-a", "1"]),

@@ -4,10 +4,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("The file that names the machine's DNS servers")
+@Suite("resolv.conf selection")
 struct ResolverFileTests {
     @Test(
-        "Behind systemd-resolved's own address are the servers that it asks",
+        "systemd-resolved's stub file is replaced by the file that lists its upstream servers",
         arguments: [
             ("../run/systemd/resolve/stub-resolv.conf", "/run/systemd/resolve/resolv.conf"),
             ("/run/systemd/resolve/stub-resolv.conf", "/run/systemd/resolve/resolv.conf"),

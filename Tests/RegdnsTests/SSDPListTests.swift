@@ -9,8 +9,8 @@ import Testing
 
 @testable import regdns
 
-/// Which devices count, as operators say it. The interface is not there: nothing of the tests is heard in a network.
-@Suite("The list of URNs", .timeLimit(.minutes(2)))
+/// Tests the list of device URNs. The interface does not exist, so the tests send nothing on a network.
+@Suite("SSDP URN list", .timeLimit(.minutes(2)))
 struct SSDPListTests {
     private static let path = "/api/v1/sources/ssdp/urns"
 
@@ -34,7 +34,7 @@ struct SSDPListTests {
         #expect(try SSDPList(file: file, registry: nil).look().names.tags == ["urn:a": "Box"])
     }
 
-    @Test("Without a file there can be the list that RackHD's program has")
+    @Test("RackHD's default list is built in")
     func ofRackHD() throws {
         let list = try SSDPList(file: "rackhd", registry: nil).look()
         #expect(list.problem == nil && list.names.tags.count == 8)
@@ -48,7 +48,7 @@ struct SSDPListTests {
         }
     }
 
-    @Test("It is the file's until somebody sets another one, which a restart with --data-dir keeps")
+    @Test("The file's list applies until the API overrides it, and the override persists with --data-dir")
     func life() async throws {
         let place = try TemporaryFolder()
         let file = try place.write("registry.json", Self.list(#""A":["u"]"#))
@@ -77,7 +77,7 @@ struct SSDPListTests {
         #expect(sources.contains("interface none0 does not exist"), "\(sources)")
     }
 
-    @Test("A file that is no list ends the start")
+    @Test("An invalid list file prevents startup")
     func broken() async throws {
         let place = try TemporaryFolder()
         let file = try place.write("registry.json", "{}")

@@ -3,11 +3,11 @@ import NIOHTTP1
 import NIOPosix
 import Synchronization
 
-/// A server of Consul's health API whose services and index a test sets. It holds questions as Consul does.
+/// A fake Consul health API with blocking queries, whose services and index the test controls.
 final class ScriptedConsul: Sendable {
     private struct State {
         var index: UInt64 = 1
-        /// Ids by service; each is an instance at 10.0.0.1 with a port of its own.
+        /// The ports of each service. Each port is one instance at 10.0.0.1.
         var services: [String: [Int]] = [:]
         var held = 0
         var heldMax = 0
@@ -16,16 +16,16 @@ final class ScriptedConsul: Sendable {
 
     private let state = Mutex(State())
 
-    /// The most questions that were held at one time.
+    /// The highest number of concurrent blocking queries.
     var heldMax: Int { state.withLock { $0.heldMax } }
-    /// How often somebody asked for the names of all services from the beginning.
+    /// How many times a client requested the service list without an index.
     var beginnings: Int { state.withLock { $0.beginnings } }
 
     func set(_ index: UInt64, _ services: [String: [Int]]) {
         state.withLock { ($0.index, $0.services) = (index, services) }
     }
 
-    /// - Parameter body: gets the server's URL.
+    /// Runs the server for the duration of `body`, which receives its URL.
     static func run(
         _ services: [String: [Int]], index: UInt64, _ body: (ScriptedConsul, String) async throws -> Void
     ) async throws {
@@ -44,7 +44,7 @@ final class ScriptedConsul: Sendable {
         try await listener.close()
     }
 
-    /// Notes a question.
+    /// Records an incoming query.
     private func hear(_ path: String, after index: UInt64?) {
         state.withLock { state in if path == Self.names, index == nil { state.beginnings += 1 } }
         hold(1)
@@ -59,7 +59,7 @@ final class ScriptedConsul: Sendable {
         }
     }
 
-    /// The answer, or nil while there is nothing new after this index.
+    /// Returns the response, or nil if nothing has changed since `index`.
     private func answer(_ path: String, after index: UInt64?) -> (index: UInt64, body: String)? {
         state.withLock { state in
             guard index != state.index else { return nil }
@@ -105,7 +105,7 @@ final class ScriptedConsul: Sendable {
             _ path: String, after index: UInt64?, until end: NIODeadline, _ context: ChannelHandlerContext
         ) {
             guard context.channel.isActive else { return consul.hold(-1) }
-            // When nothing comes in time, what there is is said again.
+            // After the wait time, respond with the unchanged state.
             guard let (index, body) = consul.answer(path, after: NIODeadline.now() < end ? index : 0) else {
                 let bound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
                 context.eventLoop.scheduleTask(in: .milliseconds(20)) {

@@ -6,9 +6,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("The server from outside")
+@Suite("regdns serve, end to end")
 struct ServeTests {
-    @Test("The start line names real ports, and SIGTERM and SIGINT end with 0", arguments: [SIGTERM, SIGINT])
+    @Test("The ready line reports the bound ports, and SIGTERM and SIGINT exit with 0", arguments: [SIGTERM, SIGINT])
     func startAndStop(signal: Int32) async throws {
         let server = try await RunningServer(["--node", "n1", "--domain", "Example.Test."])
         let line = try await server.process.line(beginning: "regdns ready ")
@@ -23,9 +23,9 @@ struct ServeTests {
         #expect(ended.output.split(separator: "\n").count == 1)
     }
 
-    @Test("Both wildcards share a port, and answers leave from the address that was asked")
+    @Test("IPv4 and IPv6 wildcards share a port, and responses come from the queried address")
     func bothWildcards() async throws {
-        // The port is one that a first server was given for both protocols.
+        // Use a first server to find a port that is free for both protocols.
         let first = try await RunningServer(["--dns", "[::]:0"])
         let all = try await first.process.line(beginning: "regdns ready ")
         let port = try #require(
@@ -38,7 +38,7 @@ struct ServeTests {
         ])
         _ = try await process.line(beginning: "regdns ready ")
         for address in ["127.0.0.1:\(port)", "127.0.0.2:\(port)", "[::1]:\(port)"] {
-            // The client's sockets are connected: they take answers from the address that was asked, and no other.
+            // The client's socket is connected, so it accepts responses only from the queried address.
             let answer = try await RegdnsProcess.run(["lookup", "nothing.skydns.local", "--dns", address])
             #expect(answer.errors.contains("NXDOMAIN"), "\(address): \(answer.errors)")
         }
@@ -46,7 +46,7 @@ struct ServeTests {
         #expect(try await process.end().status == 0)
     }
 
-    @Test("Listeners that are off are not there")
+    @Test("Disabled listeners are reported as off")
     func off() async throws {
         let process = try await RegdnsProcess([
             "serve", "--dns", "127.0.0.1:0", "--http", "off", "--etcd", "off", "--forward", "off",
@@ -58,7 +58,7 @@ struct ServeTests {
         #expect(try await process.end().status == 0)
     }
 
-    @Test("A busy port ends with 2 and one line that names the flag", arguments: ["dns", "http", "etcd"])
+    @Test("A port in use exits with status 2 and a line that names the flag", arguments: ["dns", "http", "etcd"])
     func busyPort(listener: String) async throws {
         let first = try await RunningServer()
         let address = try #require(first.addresses[listener])
@@ -72,7 +72,7 @@ struct ServeTests {
         #expect(last.contains("in use"), "\(ended.errors)")
     }
 
-    @Test("Register, list, resolve and delete by the verbs")
+    @Test("The client commands register, list, resolve and delete instances")
     func verbs() async throws {
         let server = try await RunningServer()
         let added = try await server.run(
@@ -109,7 +109,7 @@ struct ServeTests {
         #expect(gone.errors.contains("NXDOMAIN"))
     }
 
-    @Test("Names that need escapes go through the verbs unharmed")
+    @Test("The client commands handle names that need escaping")
     func oddNames() async throws {
         let server = try await RunningServer()
         let added = try await server.run("add", "a b/c?d", "10.0.0.8:1", "--id", "x/y z")
@@ -119,7 +119,7 @@ struct ServeTests {
         #expect(try await server.run("lookup", "a-b-c-d.skydns.local").output == "10.0.0.8\n")
     }
 
-    @Test("status shows one screen and ends with 0 when ready")
+    @Test("status fits on one screen and exits with 0 when the server is ready")
     func status() async throws {
         let server = try await RunningServer()
         let ended = try await server.run("status", "--output", "table")
@@ -141,7 +141,7 @@ struct ServeTests {
         #expect(try await watch.end().status == 0)
     }
 
-    @Test("add --keep holds the registration beyond its lease, makes it again, and takes it away at the end")
+    @Test("add --keep renews the lease, registers again after a delete, and deregisters on exit")
     func keep() async throws {
         let server = try await RunningServer(["--lease-min", "1s"])
         let watch = try await RegdnsProcess(["watch", "--server", server.http])
@@ -151,7 +151,7 @@ struct ServeTests {
         _ = try await watch.line(beginning: #"{"event":"registered""#)
         #expect(try await server.run("delete", "web/kept").status == 0)
         _ = try await keeper.error(containing: "the registration was lost; registering again")
-        // Longer than the lease: another registration, made after this one, has come and gone by its own lease.
+        // Wait longer than the lease by letting a later registration with a longer lease expire.
         _ = try await server.run("add", "clock", "10.0.0.11:80", "--id", "clock", "--lease", "2s")
         #expect(try await watch.line(beginning: #"{"event":"expired""#).contains(#""id":"clock""#))
         #expect(try await server.run("get", "web").status == 0)
@@ -160,7 +160,7 @@ struct ServeTests {
         #expect(try await server.run("get", "web").status == 1)
     }
 
-    @Test("In the lame duck time the server is not ready and goes on answering")
+    @Test("In lame duck mode the server is not ready but still answers queries")
     func lameDuck() async throws {
         let server = try await RunningServer(["--lame-duck", "3s"])
         _ = try await server.run("add", "web", "10.0.0.12:80")
@@ -172,7 +172,7 @@ struct ServeTests {
         #expect(try await server.process.end().status == 0)
     }
 
-    @Test("SIGHUP reads the zone files again, and a broken one leaves the old zone")
+    @Test("SIGHUP reloads zone files, and an invalid file keeps the old zone")
     func reload() async throws {
         let folder = try TemporaryFolder()
         func zone(_ address: String) -> String {
@@ -199,7 +199,7 @@ struct ServeTests {
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.8\n")
     }
 
-    @Test("Logs have the form that was asked for", arguments: ["json", "logstash"])
+    @Test("Logs use the configured format", arguments: ["json", "logstash"])
     func logs(format: String) async throws {
         let server = try await RunningServer(["--log-format", format, "--log-level", "debug"])
         server.process.signal(SIGTERM)
@@ -212,7 +212,7 @@ struct ServeTests {
         }
     }
 
-    @Test("An address in a namespace beyond loopback is allowed when asked for")
+    @Test("--insecure allows a non-loopback HTTP listener")
     func insecure() async throws {
         let process = try await RegdnsProcess(
             ["serve", "--dns", "127.0.0.1:0", "--http", "0.0.0.0:0", "--etcd", "off", "--insecure", "--forward", "off"])

@@ -10,9 +10,9 @@ import Testing
 
 @testable import regdns
 
-@Suite("The parts of the server", .timeLimit(.minutes(1)))
+@Suite("Server component lifecycle", .timeLimit(.minutes(1)))
 struct ServerPartsTests {
-    /// What parts did, in order.
+    /// Records the components' events in order.
     private final class Diary: Sendable {
         private let state = Mutex<[String]>([])
         let lines: AsyncStream<String>
@@ -27,7 +27,7 @@ struct ServerPartsTests {
             added.yield(line)
         }
 
-        /// Waits until so many lines more are there.
+        /// Waits for `count` more events.
         func wait(for count: Int) async {
             var lines = lines.makeAsyncIterator()
             for _ in 0..<count { _ = await lines.next() }
@@ -36,7 +36,7 @@ struct ServerPartsTests {
 
     private struct Failure: Error, Equatable {}
 
-    /// A part that says what it is told to say, and runs until the end or until it is to fail.
+    /// A fake component with configurable readiness that runs until shutdown or until `fail` fires.
     private final class Part: Service, ServerPart {
         let name: String
         let diary: Diary
@@ -69,7 +69,7 @@ struct ServerPartsTests {
 
     private let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
-    /// The whole server as one service, so that a test can tell it to stop without a signal.
+    /// Wraps the server as one service, so that a test can shut it down without a signal.
     private struct Server: Service {
         let parts: ServerParts
         let logger: Logger
@@ -77,7 +77,7 @@ struct ServerPartsTests {
         func run() async throws { try await parts.run(until: [], drainTime: .seconds(10), logger: logger) }
     }
 
-    @Test("They end one after the other, the last one first")
+    @Test("Components shut down one at a time in reverse order")
     func end() async throws {
         let (parts, diary) = (ServerParts(), Diary())
         for name in ["a", "b", "c"] { parts.add(Part(name, diary)) }
@@ -90,7 +90,7 @@ struct ServerPartsTests {
         #expect(diary.all.dropFirst(3) == ["c ends", "b ends", "a ends"])
     }
 
-    /// One that goes on when it is told to end, until it is cancelled.
+    /// A component that ignores graceful shutdown and runs until it is cancelled.
     private struct Stubborn: Service, ServerPart {
         let diary: Diary
         var endTime: Duration { .milliseconds(50) }
@@ -101,7 +101,7 @@ struct ServerPartsTests {
         }
     }
 
-    @Test("What does not end in its time is cut off, and the server has ended all the same")
+    @Test("A component that misses its shutdown deadline is cancelled, and the server still exits cleanly")
     func lateEnd() async throws {
         let (parts, diary) = (ServerParts(), Diary())
         parts.add(Stubborn(diary: diary))
@@ -117,7 +117,7 @@ struct ServerPartsTests {
         try await running
     }
 
-    @Test("When one fails, the others end, and its error is the server's")
+    @Test("A failing component stops the others, and its error is rethrown")
     func failure() async throws {
         let (parts, diary) = (ServerParts(), Diary())
         let broken = Part("broken", diary)
@@ -129,7 +129,7 @@ struct ServerPartsTests {
         #expect(diary.all.dropFirst(3).sorted() == ["a ends", "broken ends", "c ends"])
     }
 
-    @Test("The server is ready when all of them are, and says why it is not")
+    @Test("The server is ready when all components are, and otherwise lists the reasons")
     func readiness() async throws {
         let parts = ServerParts()
         let waiting = [Part("a", notReady: "no a"), Part("b"), Part("c", notReady: "no c")]
@@ -147,7 +147,7 @@ struct ServerPartsTests {
         #expect(parts.notAlive == ["it hangs"])
     }
 
-    @Test("What they say stands in the order of the start, after what released versions say")
+    @Test("Facts and metrics are reported in start order, after those of earlier releases")
     func order() {
         let parts = ServerParts()
         parts.add(Part("first"))
@@ -159,7 +159,7 @@ struct ServerPartsTests {
         #expect(parts.providers(warnings: { [] }).figures().map(\.name) == ["first", "second"])
     }
 
-    @Test("All of them read their files again")
+    @Test("A reload reaches every component")
     func reload() async {
         let (parts, diary) = (ServerParts(), Diary())
         for name in ["a", "b"] { parts.add(Part(name, diary)) }
@@ -168,7 +168,7 @@ struct ServerPartsTests {
     }
 
     @Test(
-        "Several domains are shown beside the first",
+        "The status lists all domains in addition to the first",
         arguments: [
             (["one.test"], ["store=memory", "domain=one.test"]),
             (["one.test", "two.test"], ["store=memory", "domain=one.test", "domains=one.test,two.test"]),

@@ -6,7 +6,7 @@ import Testing
 
 @testable import regdns
 
-@Suite("Images of services")
+@Suite("Service images")
 struct ServiceImageTests {
     // MARK: The configuration
 
@@ -36,7 +36,7 @@ struct ServiceImageTests {
         )
     }
 
-    @Test("All that it says is read")
+    @Test("Every configuration field is parsed")
     func reading() throws {
         let config = try config(Self.whole)
         #expect([config.softRTT, config.hardRTT, config.cpu, config.memory] == [400, 800, 2, 64])
@@ -49,7 +49,7 @@ struct ServiceImageTests {
     }
 
     @Test(
-        "What it leaves out has defaults",
+        "Missing fields have defaults",
         arguments: ["{}", "null", #"{"dockerconf":{"from":"","copy":null,"RUN":[]},"cpureq":null}"#])
     func defaults(_ text: String) throws {
         let config = try config(text)
@@ -78,7 +78,7 @@ struct ServiceImageTests {
         #expect(error?.description.hasPrefix("regdns: " + words) == true, "\(error?.description ?? "")")
     }
 
-    // MARK: What docker gets
+    // MARK: Build context
 
     private static let settings = """
         ENV PROXY_PORT=4201
@@ -104,7 +104,7 @@ struct ServiceImageTests {
     }
 
     @Test(
-        "A proxy runs beside the service",
+        "A proxy runs next to the service",
         arguments: [
             (
                 nil, false,
@@ -123,7 +123,7 @@ struct ServiceImageTests {
                 + "CMD \(words) & ./web\n")
     }
 
-    @Test("The files go along in an archive that tar reads")
+    @Test("The build context is an archive that tar can read")
     func context() async throws {
         let folder = try TemporaryFolder()
         let deep = String(repeating: "deep/", count: 22) + "file.txt"
@@ -156,7 +156,7 @@ struct ServiceImageTests {
     }
 
     @Test(
-        "A file that cannot go along is named with its line",
+        "A file that cannot be copied is reported with its line",
         arguments: [
             ("missing", "conf.json:2: FOLDER/missing does not exist"),
             ("../secret", "conf.json:2: '../secret' is not inside the build directory"),
@@ -187,7 +187,7 @@ struct ServiceImageTests {
     }
 
     @Test(
-        "The digest is the one that the image's own repository has",
+        "The digest is taken from the image's own repository",
         arguments: [
             ("team/web:1", "team/web@sha256:aa"), ("docker.io/team/web", "docker.io/team/web@sha256:aa"),
             ("docker.io/library/nginx:1", "docker.io/library/nginx@sha256:bb"), ("nginx", "nginx@sha256:bb"),
@@ -209,7 +209,7 @@ struct ServiceImageTests {
     // MARK: Definitions
 
     @Test(
-        "What only the old definition has stays",
+        "Merging preserves fields that only the old definition has",
         arguments: [
             (#"{"a":1,"b":{"x":1,"y":2}}"#, #"{"b":{"x":3},"c":4}"#, #"{"a":1,"b":{"x":3,"y":2},"c":4}"#),
             (#"{"a":1}"#, #"{"a":{"x":1}}"#, #"{"a":{"x":1}}"#), (#"{"a":{"x":1}}"#, #"{"a":2}"#, #"{"a":2}"#),

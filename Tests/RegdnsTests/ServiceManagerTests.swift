@@ -11,14 +11,14 @@ import Testing
 
 @testable import regdns
 
-@Suite("Under a service manager", .timeLimit(.minutes(2)))
+@Suite("systemd integration", .timeLimit(.minutes(2)))
 struct ServiceManagerTests {
     private static let listeners = ["serve", "--forward", "off", "--node", "n"]
     private static let ports = ["--dns", "127.0.0.1:0", "--http", "127.0.0.1:0", "--etcd", "127.0.0.1:0"]
 
-    // MARK: What the manager hears
+    // MARK: Notifications
 
-    @Test("It hears of the start, of SIGHUP and of the end, at a path and at a name", arguments: [false, true])
+    @Test("Startup, reload and shutdown are notified over a path or an abstract socket", arguments: [false, true])
     func messages(isAbstract: Bool) async throws {
         let manager = try StandInManager(isAbstract: isAbstract)
         let server = try manager.start(Self.listeners + Self.ports + ["--lame-duck", "100ms"])
@@ -37,14 +37,14 @@ struct ServiceManagerTests {
 
         server.signal(SIGTERM)
         _ = try await manager.hears("STOPPING=1")
-        // The lame duck time, what requests may take, and some more.
+        // The lame duck period plus the request drain time plus a margin.
         #expect(try await manager.hears("EXTEND_TIMEOUT_USEC=") == "EXTEND_TIMEOUT_USEC=20100000")
         #expect(try await server.end() == 0)
         let phases = manager.heard.text.split(separator: "\n").filter { $0.hasSuffix("=1") }
         #expect(phases == ["READY=1", "RELOADING=1", "READY=1", "STOPPING=1"])
     }
 
-    @Test("It hears what a start waits for")
+    @Test("The status says what startup is waiting for")
     func status() async throws {
         let manager = try StandInManager(StandInManager.pair("gossip"))
         let server = try manager.start(Self.listeners + Self.ports + ["--min-peers", "1"])
@@ -58,7 +58,7 @@ struct ServiceManagerTests {
         other.process.signal(SIGTERM)
     }
 
-    @Test("It hears what is wrong, and when that is over")
+    @Test("The status reports a degradation and the recovery")
     func faults() async throws {
         let (manager, folder) = (try StandInManager(), try TemporaryFolder())
         let server = try manager.start(Self.listeners + Self.ports + ["--zones", folder.path])
@@ -70,14 +70,14 @@ struct ServiceManagerTests {
         server.signal(SIGTERM)
     }
 
-    @Test("It hears in time that the server lives")
+    @Test("Watchdog notifications are sent regularly")
     func watchdog() async throws {
         let manager = try StandInManager()
         let server = try manager.start(Self.listeners + Self.ports, environment: ["WATCHDOG_USEC": "100000"])
         _ = try await server.isReady()
         func signs() -> Int { manager.heard.text.split(separator: "\n").count { $0 == "WATCHDOG=1" } }
         _ = try await eventually("it hears ten signs of life") { () -> Bool? in signs() >= 10 ? true : nil }
-        // Another process that only has the variable has nothing to say.
+        // A process that is not `WATCHDOG_PID` must not send watchdog notifications.
         let others = try StandInManager()
         let other = try others.start(
             Self.listeners + Self.ports, environment: ["WATCHDOG_USEC": "100000", "WATCHDOG_PID": "1"])
@@ -86,9 +86,9 @@ struct ServiceManagerTests {
         #expect(!others.heard.text.contains("WATCHDOG"))
     }
 
-    // MARK: Sockets that the manager has opened
+    // MARK: Socket activation
 
-    @Test("Sockets take the place of the addresses, and their variables are gone")
+    @Test("Passed sockets replace the configured listen addresses")
     func sockets() async throws {
         let manager = try StandInManager([
             .init("dns", .datagram), .init("http", .stream), .init("etcd", .stream), .init("metrics", .stream),
@@ -98,14 +98,14 @@ struct ServiceManagerTests {
         for socket in manager.sockets { #expect(places[socket.name] == "127.0.0.1:\(socket.port)") }
         let environment = try String(contentsOfFile: "/proc/\(server.pid)/environ", encoding: .utf8)
         #expect(environment.contains("LISTEN_FDS"), "the kernel shows what it was started with")
-        // Over TCP as well, on a socket of its own at the same port.
+        // The server opens its own TCP socket on the same port.
         for transport in [DNSTransport.udp, .tcp] {
             let reply = try await Self.ask(manager.sockets[0].port, over: transport)
             #expect(reply.message.rcode == .noError)
         }
     }
 
-    @Test("What cannot be right ends the start with one line")
+    @Test("Invalid socket activation prevents startup with a one-line error")
     func refusals() async throws {
         let free = { (name: String, kind: StandInManager.Kind) in try StandInManager.Socket(name, kind) }
         let cases: [([StandInManager.Socket], [String: String], String)] = [
@@ -124,8 +124,8 @@ struct ServiceManagerTests {
         }
     }
 
-    /// With the server's own settings.
-    @Test("A restart loses no question and no request")
+    /// Uses the server's default settings.
+    @Test("A restart with socket activation loses no query or request")
     func restart() async throws {
         let manager = try StandInManager(
             StandInManager.pair("dns") + [.init("http", .stream), .init("etcd", .stream)])
@@ -159,7 +159,7 @@ struct ServiceManagerTests {
         #expect(clients.failures == [], "of \(clients.done)")
     }
 
-    /// Clients that ask without a pause and never twice.
+    /// Clients that send continuously and never retry.
     private final class Clients: Sendable {
         private let state = Mutex((done: [String: Int](), failures: [String](), isOver: false))
 
@@ -178,7 +178,7 @@ struct ServiceManagerTests {
             }
         }
 
-        /// Each kind has had some more answers.
+        /// Waits until every kind of client has received more than 20 further responses.
         func waitForMore() async throws {
             let before = done
             _ = try await eventually("all clients are answered") { () -> Bool? in
@@ -189,7 +189,7 @@ struct ServiceManagerTests {
         }
     }
 
-    /// Once, with patience: a question that is lost is not asked again.
+    /// Sends one query with a long timeout and no retry, so that a lost query fails the test.
     private static func ask(_ port: Int, over transport: DNSTransport) async throws -> NameServer.Reply {
         var server = NameServer(try SocketAddress(ipAddress: "127.0.0.1", port: port))
         server.attempts = 1

@@ -2,11 +2,11 @@ import Testing
 
 @testable import regdns
 
-@Suite("The settings file that explains every setting")
+@Suite("Configuration file template")
 struct SettingTemplateTests {
     private let lines = SettingTemplate.text.split(separator: "\n").map(String.init)
 
-    /// What a line says once its `#` is gone; nil for explanations.
+    /// Returns a commented-out setting without its `#`, or nil for an explanatory line.
     private func setting(_ line: String) -> String? {
         line.hasPrefix("#") && !line.hasPrefix("# ") ? String(line.dropFirst()) : nil
     }
@@ -16,7 +16,7 @@ struct SettingTemplateTests {
         return try ServeSettings(SettingValues(flags: [:], environment: [:], file: file), hostName: "host")
     }
 
-    @Test("It sets nothing, and names every setting of the table in its order")
+    @Test("The template sets nothing and lists every setting in table order")
     func complete() {
         #expect(lines.allSatisfy { $0.hasPrefix("#") })
         #expect(lines.allSatisfy { $0.count <= 100 })
@@ -24,7 +24,7 @@ struct SettingTemplateTests {
         #expect(names == SettingTable.all.map(\.name))
     }
 
-    @Test("Every line of it may be uncommented: those with a default, and all", arguments: [false, true])
+    @Test("The settings with defaults, or all settings, can be uncommented", arguments: [false, true])
     func uncommented(all: Bool) throws {
         let chosen = lines.map { line in
             guard let text = setting(line), all || !text.hasSuffix(":") else { return line }

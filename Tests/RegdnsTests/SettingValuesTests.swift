@@ -25,7 +25,7 @@ struct SettingValuesTests {
         }
     }
 
-    @Test("Every flag that the interface promises is in the table, once")
+    @Test("Every documented flag is in the settings table exactly once")
     func table() {
         let promised = """
             dns dns-threads dns-xdp dns-tls http etcd gossip advertise node join join-dns join-dir gossip-key
@@ -55,14 +55,14 @@ struct SettingValuesTests {
         #expect(SettingTable.all.map(\.name).sorted() == promised.sorted())
     }
 
-    @Test("Every default is a text that its own setting accepts")
+    @Test("Every default is valid for its setting")
     func defaults() {
         for spec in SettingTable.all {
             if let text = spec.defaultText { #expect(spec.accepts(text), "\(spec.name)") }
         }
     }
 
-    @Test("Flag beats environment beats replaced program's variable beats file beats default")
+    @Test("Precedence is flag, REGDNS_ variable, compatibility variable, file, default")
     func precedence() throws {
         let file = "lease:\n  min: 5s\n"
         let dropIn = ["A8_MIN_TTL": "4s"]
@@ -85,7 +85,7 @@ struct SettingValuesTests {
         #expect(try resolve(environment: ["REGDNS_TTL": ""]).value(AnswerSettings.ttl) == 3_600)
     }
 
-    @Test("Lists come repeated, comma separated, or as a YAML list")
+    @Test("Lists can be repeated flags, comma-separated values or YAML lists")
     func lists() throws {
         let expected = ["10.0.0.0/8", "fd00::/8"]
         let ways = [
@@ -99,7 +99,7 @@ struct SettingValuesTests {
     }
 
     @Test(
-        "File keys are flag names, whole or nested at any dash",
+        "File keys are flag names, either flat or nested at any dash",
         arguments: [
             "cache-min-ttl: 5s", "cache:\n  min-ttl: 5s", "cache:\n  min:\n    ttl: 5s", "cache-min:\n  ttl: 5s",
             "# comment\n---\ncache-min-ttl: '5s'\n",
@@ -108,12 +108,12 @@ struct SettingValuesTests {
         #expect(try resolve(file: text).value(ForwardSettings.cacheMinTTL) == .seconds(5))
     }
 
-    @Test("An empty file, and keys without a value, say nothing", arguments: ["", "# nothing\n", "ttl:\n", "ttl: ~\n"])
+    @Test("An empty file and keys without a value set nothing", arguments: ["", "# nothing\n", "ttl:\n", "ttl: ~\n"])
     func emptyFile(text: String) throws {
         #expect(try resolve(file: text).entry("ttl")?.origin == .byDefault)
     }
 
-    @Test("Variables of the replaced programs")
+    @Test("Variables of the replaced programs are applied")
     func dropIns() throws {
         let values = try resolve(environment: [
             "A8_API_PORT": "9000", "A8_DEFAULT_TTL": "20s", "A8_MAX_TTL": "1m", "A8_LOG_LEVEL": "fatal",
@@ -141,7 +141,7 @@ struct SettingValuesTests {
     }
 
     @Test(
-        "Errors name the place, the value, and what was expected",
+        "Errors name the setting, the value and what was expected",
         arguments: [
             (
                 ["ttl": ["abc"]],
@@ -328,7 +328,7 @@ struct SettingValuesTests {
     }
 
     @Test(
-        "Settings of later versions are taken as long as they ask for nothing",
+        "Settings with a value that disables them are accepted",
         arguments: [
             ["gossip": ["off"]], ["store": ["memory"]], ["auth": ["none"]], ["require-https": ["no"]],
             ["catalog-docker": ["off"]], ["consul-domain": ["off"]], ["catalog-docker-internal": ["false"]],
@@ -338,21 +338,21 @@ struct SettingValuesTests {
         #expect(failure(flags: flags) == nil)
     }
 
-    @Test("DNSSEC keys are taken with a warning")
+    @Test("DNSSEC settings are accepted with a warning")
     func dnssec() throws {
         let values = try resolve(flags: ["dnssec-key": ["/k/Kx"], "dnssec-denial": ["nsec3"]])
         let settings = try ServeSettings(values, hostName: "host")
         #expect(settings.warnings.count == 2)
     }
 
-    @Test("A non-loopback HTTP listener is allowed when asked for")
+    @Test("--insecure allows a non-loopback HTTP listener")
     func insecure() {
         #expect(failure(flags: ["http": ["0.0.0.0:80"], "insecure": ["true"]]) == nil)
         #expect(failure(flags: ["http": ["off"], "etcd": ["off"]]) == nil)
     }
 
     @Test(
-        "Errors in variables and files name them",
+        "Errors in a file name the path and line",
         arguments: [
             ("lese-min: 1s", "/etc/regdns.yaml:1: lese-min: is not a known setting; did you mean 'lease-min'?"),
             ("lease:\n  mim: 1s", "/etc/regdns.yaml:2: lease.mim: is not a known setting; did you mean 'lease-min'?"),
@@ -386,7 +386,7 @@ struct SettingValuesTests {
         #expect(etcd.hasPrefix("regdns: ETCD_MACHINES: an etcd URL must start with http:// or https://"))
     }
 
-    @Test("The store's addresses, with and without scheme and port; without the store they are only warned of")
+    @Test("Store addresses have a default scheme and port, and cause a warning with the memory store")
     func store() throws {
         let machines = ["ETCD_MACHINES": "http://10.0.0.1:4001,10.0.0.2,[::1]:2380"]
         let settings = try ServeSettings(resolve(flags: ["store": ["etcd"]], environment: machines), hostName: "host")
@@ -408,7 +408,7 @@ struct SettingValuesTests {
         )
     }
 
-    @Test("TLS is chosen for each of the store's addresses; those without a scheme have it when certificates are named")
+    @Test("TLS is chosen per store address, and certificates enable it for addresses without a scheme")
     func storeTLS() async throws {
         let authority = try await TestAuthority()
         let identity = try await authority.issue("client", names: "DNS:client")
@@ -438,14 +438,14 @@ struct SettingValuesTests {
                 + "expected the certificate's private key")
     }
 
-    @Test("Unknown variables are told with the nearest known one")
+    @Test("Unknown variables are reported with the closest known name")
     func unknownVariables() throws {
         let values = try resolve(environment: ["REGDNS_DOMIAN": "x", "REGDNS_SERVER": "http://h"])
         #expect(values.unknownVariables.map(\.name) == ["REGDNS_DOMIAN"])
         #expect(values.unknownVariables.first?.nearest == "REGDNS_DOMAIN")
     }
 
-    @Test("Secrets never show")
+    @Test("Secrets never appear in reports or errors")
     func secrets() throws {
         let spec = try #require(SettingTable.byName["gossip-key"])
         let row = SettingReport.row(spec, entry: .init(text: "c2VjcmV0", origin: .flag), node: "n")

@@ -2,7 +2,7 @@ import Testing
 
 @testable import regdns
 
-/// What stands in settings files of all kinds, and what is taken from them.
+/// Tests which values are read from many forms of YAML.
 @Suite("Settings files")
 struct SettingsFileTests {
     private static func read(_ text: String) throws(UserError) -> String {
@@ -12,7 +12,7 @@ struct SettingsFileTests {
     }
 
     @Test(
-        "Values are taken as they were typed, with their lines",
+        "Values are read verbatim, with their line numbers",
         arguments: [
             ("ttl: 60\n", "1 ttl=60"),
             ("ttl: 60", "1 ttl=60"),
@@ -75,7 +75,7 @@ struct SettingsFileTests {
     }
 
     @Test(
-        "What is wrong is told with its line",
+        "Errors include the line number",
         arguments: [
             ("ttl: 1\nttl: 2\n", "f:1: has a duplicate key: ttl"),
             ("ttl: 1\nnode: a\nnode: b\nttl: 2\n", "f:2: has a duplicate key: node, ttl"),
@@ -124,9 +124,9 @@ struct SettingsFileTests {
     }
 
     @Test(
-        "Other encodings than UTF-8",
+        "Encodings other than UTF-8 are accepted",
         arguments: [
-            // As Windows saves it: with its mark, little end first or last.
+            // UTF-16 with a byte order mark, little-endian and big-endian.
             ([0xFF, 0xFE] + "node: ä\n".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }, "ä"),
             ([0xFE, 0xFF] + "node: ä\n".utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }, "ä"),
             // ISO 8859-1 in a comment.

@@ -4,10 +4,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("A node that is alone, or would be after a restart", .serialized)
+@Suite("Warnings about an isolated node", .serialized)
 struct SolitudeTests {
     @Test(
-        "What is said of who was told of others, remembers them, or knew some",
+        "The warning depends on whether the node has seeds, persists its peers, or had peers before",
         arguments: [
             (true, false, false, .nobodyAnswers, nil), (true, true, true, .nobodyAnswers, nil),
             (false, true, true, .nobodyIsNamed, nil), (false, true, false, nil, nil),
@@ -17,7 +17,7 @@ struct SolitudeTests {
         isTold: Bool, remembers: Bool, knewPeers: Bool, alone: SolitudeWatch.Trouble?, together: SolitudeWatch.Trouble?
     ) {
         var watch = SolitudeWatch(isTold: isTold, remembers: remembers, knewPeers: knewPeers)
-        // Told once, shown as long as it lasts; who dies later is shown by name.
+        // Each problem is logged once and shown while it lasts. A member that dies later is reported separately.
         var (told, shown): ([SolitudeWatch.Trouble?], [SolitudeWatch.Trouble?]) = ([], [])
         for present in [1, 1, 3, 1] {
             told.append(watch.look(present))
@@ -27,7 +27,7 @@ struct SolitudeTests {
         #expect(shown == [alone, alone, together, together])
     }
 
-    @Test("A node that was told of nobody says so once others are there, and the others do not")
+    @Test("A node without seeds warns once peers have joined, and those peers do not")
     func untold() async throws {
         let first = try await ClusterNode("n1")
         #expect(try await !first.status().contains("--join"))
@@ -39,7 +39,7 @@ struct SolitudeTests {
         #expect(try await !second.status().contains("--join"))
     }
 
-    @Test("A node whose peers of before are gone starts, and says that it is alone")
+    @Test("A node whose previous peers are gone starts and warns that it is alone")
     func forsaken() async throws {
         let folder = try TemporaryFolder()
         let port = try await FreePorts.take(1)[0]
@@ -50,7 +50,7 @@ struct SolitudeTests {
         #expect(try await node.status().contains("list all nodes in --join"))
     }
 
-    @Test("A node with a wrong key shows it, and so does the one that it calls")
+    @Test("A gossip key mismatch is reported by both nodes")
     func wrongKey() async throws {
         let keys = ["HfE3cCvQSkCxyvJ/0d0z3JtNHqKAqdYTLsOLJzf3m1s=", "Ql0+ByJbJTPwOSXfMjCtgEYqV1x0s1lY9Zgk2mSxyhM="]
         let first = try await ClusterNode("n1", ["--gossip-key", keys[0]])

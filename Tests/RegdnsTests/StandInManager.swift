@@ -5,26 +5,24 @@ import RegdnsTestKit
 
 @testable import regdns
 
-/// Plays the service manager, as systemd does: opens sockets and keeps them, starts the server with them, and hears
-/// what it says of itself.
-///
-/// SAFETY: every pointer is to a live local or to strings that live until the call is over.
+/// A fake systemd that owns listening sockets, passes them to the server, and records its notifications.
+/// SAFETY: every pointer refers to a live local or to a string that outlives the call.
 final class StandInManager: Sendable {
     enum Kind: Sendable { case stream, datagram }
 
-    /// A socket with the name that its unit gives it.
+    /// A listening socket and its name in `LISTEN_FDNAMES`.
     struct Socket: Sendable {
         let name: String
         let kind: Kind
         let descriptor: Int32
         let port: Int
 
-        /// At 127.0.0.1.
+        /// Binds a socket on 127.0.0.1.
         ///
-        /// - Parameter port: 0: one that the kernel chooses.
+        /// - Parameter port: The port, or 0 to let the kernel choose.
         init(_ name: String, _ kind: Kind, port: Int = 0) throws {
             let type = kind == .stream ? SOCK_STREAM : SOCK_DGRAM
-            // As systemd's: they do not wait, and no child has them unless it is given them.
+            // Non-blocking and close-on-exec, like systemd's sockets.
             let open = socket(AF_INET, Int32(type.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
             let bound = try unsafe SocketAddress(ipAddress: "127.0.0.1", port: port).withSockAddr { address, size in
                 unsafe bind(open, address, socklen_t(size))
@@ -39,7 +37,7 @@ final class StandInManager: Sendable {
         }
     }
 
-    /// One socket of each kind at the same port, the one for datagrams first.
+    /// Returns a datagram socket and a stream socket on the same port, in that order.
     static func pair(_ name: String) throws -> [Socket] {
         for _ in 0..<15 {
             let datagrams = try Socket(name, .datagram)
@@ -51,14 +49,14 @@ final class StandInManager: Sendable {
     }
 
     let sockets: [Socket]
-    /// What the server has said so far: the lines of all messages.
+    /// The lines of all notifications received so far.
     let heard = GrowingText()
-    /// Where it says it.
+    /// The value of `NOTIFY_SOCKET`.
     let place: String
     private let listener: Int32
     private let folder: TemporaryFolder
 
-    /// - Parameter isAbstract: whether the place of the messages is a name and no file.
+    /// - Parameter isAbstract: Whether the notification socket has an abstract name instead of a path.
     init(_ sockets: [Socket] = [], isAbstract: Bool = false) throws {
         self.sockets = sockets
         folder = try TemporaryFolder()
@@ -81,7 +79,7 @@ final class StandInManager: Sendable {
             var buffer = [UInt8](repeating: 0, count: 65_536)
             while true {
                 let count = unsafe recv(messages, &buffer, buffer.count, 0)
-                // The end of the manager wakes the thread with nothing.
+                // The `shutdown` in `deinit` makes `recv` return 0.
                 guard count > 0 else { break }
                 heard.add(Data(buffer[..<count]) + Data("\n".utf8))
             }
@@ -95,12 +93,12 @@ final class StandInManager: Sendable {
         for socket in sockets { close(socket.descriptor) }
     }
 
-    /// The first line that it hears which begins so.
+    /// Waits for the first notification line that begins with `start`.
     func hears(_ start: String) async throws -> String {
         try await heard.line(beginning: start, within: .seconds(30))
     }
 
-    /// Starts the server with the sockets, which stay open here.
+    /// Starts the server with the sockets, which also stay open in this process.
     func start(_ arguments: [String], environment: [String: String] = [:]) throws -> ManagedProcess {
         var variables = ["PATH": "/usr/bin:/bin", "HOME": "/nonexistent", "NOTIFY_SOCKET": place]
         if !sockets.isEmpty {
@@ -112,10 +110,9 @@ final class StandInManager: Sendable {
     }
 }
 
-/// The server as a service manager starts it: with its sockets from descriptor 3 on, and with their number's owner in
-/// `LISTEN_PID`. Killed when the test lets go of it.
-///
-/// SAFETY: as above.
+/// A server started with socket activation: sockets from descriptor 3 on, and its own PID in `LISTEN_PID`. It is killed
+/// on deinitialization.
+/// SAFETY: every pointer refers to a live local or to a string that outlives the call.
 final class ManagedProcess: Sendable {
     let pid: Int32
     let output = GrowingText()
@@ -126,7 +123,7 @@ final class ManagedProcess: Sendable {
         var actions = unsafe posix_spawn_file_actions_t()
         unsafe posix_spawn_file_actions_init(&actions)
         defer { unsafe posix_spawn_file_actions_destroy(&actions) }
-        // Out of the way of the numbers that they get.
+        // Move the sockets above the target descriptor numbers, so that `dup2` cannot overwrite one.
         let copies = sockets.map { fcntl($0, F_DUPFD_CLOEXEC, 100) }
         let pipes = [Pipe(), Pipe()]
         for (number, copy) in copies.enumerated() {
@@ -136,7 +133,7 @@ final class ManagedProcess: Sendable {
             unsafe posix_spawn_file_actions_adddup2(
                 &actions, pipe.fileHandleForWriting.fileDescriptor, Int32(1 + number))
         }
-        // Only the child knows its number before it is the server.
+        // Only the child knows its PID, so a shell sets `LISTEN_PID` and then execs the server.
         let line =
             ["/bin/sh", "-c", #"LISTEN_PID=$$ exec "$0" "$@""#, RegdnsProcess.binary.path()] + arguments
         var words = unsafe line.map { unsafe strdup($0) } + [nil]
@@ -167,7 +164,7 @@ final class ManagedProcess: Sendable {
 
     func signal(_ number: Int32) { if !status.hasEnded { kill(pid, number) } }
 
-    /// `HOST:PORT` by the names of the start line.
+    /// Waits for the ready line and returns each listener's `HOST:PORT` by name.
     func isReady() async throws -> [String: String] {
         RunningServer.fields(try await output.line(beginning: "regdns ready ", within: .seconds(30)))
     }
@@ -176,6 +173,6 @@ final class ManagedProcess: Sendable {
         try await errors.line(containing: text, within: .seconds(30))
     }
 
-    /// Waits for the end, and gives the exit status.
+    /// Waits for the process to exit and returns its status.
     func end() async throws -> Int32 { Int32(try await status.whole(within: .seconds(30))) ?? -1 }
 }

@@ -5,10 +5,10 @@ import Testing
 
 @testable import regdns
 
-/// Signals that come while the server starts. A long zone file holds the start up.
-@Suite("Signals during the start")
+/// Tests signals that arrive during startup, which a large zone file delays.
+@Suite("Signals during startup")
 struct StartSignalTests {
-    /// Starts a server, and returns when it waits for signals and is not ready.
+    /// Starts a server and returns once it handles signals but is not ready yet.
     private func heldUp(_ folder: TemporaryFolder) async throws -> RegdnsProcess {
         var zone = "$ORIGIN example.test.\n$TTL 60\n@ IN SOA ns1 host 1 2 3 4 5\n@ IN NS ns1\n"
         for number in 0..<100_000 { zone += "h\(number) IN A 192.0.2.1\n" }
@@ -28,7 +28,7 @@ struct StartSignalTests {
         return caught.flatMap { UInt64($0, radix: 16) }.map { $0 >> (signal - 1) & 1 == 1 } ?? false
     }
 
-    @Test("SIGHUP waits until the server has started")
+    @Test("SIGHUP is deferred until the server has started")
     func hangup() async throws {
         let folder = try TemporaryFolder()
         let process = try await heldUp(folder)
@@ -39,7 +39,7 @@ struct StartSignalTests {
         #expect(try await process.end().status == 0)
     }
 
-    @Test("SIGTERM and SIGINT end the start at once, with 0", arguments: [SIGTERM, SIGINT])
+    @Test("SIGTERM and SIGINT abort startup immediately with status 0", arguments: [SIGTERM, SIGINT])
     func stop(signal: Int32) async throws {
         let folder = try TemporaryFolder()
         let process = try await heldUp(folder)

@@ -10,7 +10,7 @@ struct StoredSettingsTests {
     private static let key = "/skydns/config"
 
     @Test(
-        "Each member is a setting, or is told of",
+        "Each JSON field maps to a setting or is reported as a problem",
         arguments: [
             (#"{"domain":"cluster.local","ttl":30,"min_ttl":5}"#, "domain=cluster.local min-ttl=5 ttl=30", 0),
             (#"{"nameservers":["8.8.8.8:53","8.8.4.4:53"]}"#, "forward=8.8.8.8:53,8.8.4.4:53", 0),
@@ -43,7 +43,7 @@ struct StoredSettingsTests {
         ).settings
     }
 
-    @Test("They win over flags, which is told; what cannot be leaves the node as it is")
+    @Test("Stored settings override flags with a warning, and invalid ones are ignored")
     func precedence() throws {
         let won = try overruled(#"{"domain":"cluster.local","ttl":30}"#, ["domain": ["own.local"]])
         #expect("\(won.domain)" == "cluster.local." && won.ttl == 30)
@@ -58,9 +58,9 @@ struct StoredSettingsTests {
         }
     }
 
-    // MARK: In a real cluster
+    // MARK: With a real etcd
 
-    /// Starts a member that has the settings.
+    /// Starts an etcd member that stores the settings.
     private func member(_ json: String, in folder: TemporaryFolder) async throws -> EtcdProcess {
         let ports = try await FreePorts.take(2)
         let member = EtcdProcess("m", in: URL(filePath: folder.path), clientPort: ports[0], peerPort: ports[1])
@@ -75,7 +75,7 @@ struct StoredSettingsTests {
         return member
     }
 
-    @Test("A node serves the domain that the cluster has for all, and check-config says where it is from")
+    @Test("A node serves the stored domain, and check-config shows its origin")
     func wholeServer() async throws {
         let folder = try TemporaryFolder()
         let settings = #"{"domain":"cluster.test","ttl":77,"nameservers":["127.0.0.1:5399"]}"#
@@ -97,7 +97,7 @@ struct StoredSettingsTests {
         try await member.kill()
     }
 
-    @Test("A node that could not ask for them says so when it sees them")
+    @Test("A node that could not read the settings at startup warns when they appear")
     func late() async throws {
         let folder = try TemporaryFolder()
         let member = try await member(#"{"domain":"cluster.test"}"#, in: folder)

@@ -15,20 +15,20 @@ import Testing
 
 @testable import regdns
 
-/// No credentials of one tenant read, count or change anything of another's, on any route.
+/// Tests that no route lets one tenant read, count or change another tenant's data.
 ///
-/// Each route is asked twice by the tenant `mine`: where `theirs` has registrations, and where a third tenant has the
-/// same ones. Both answers must be the same, and what `theirs` has must be as before.
-@Suite("Tenants and routes")
+/// The tenant `mine` sends each request twice: once with registrations owned by `theirs`, and once with the same
+/// registrations owned by a third tenant. Both responses must be equal, and the data of `theirs` must be unchanged.
+@Suite("Tenant isolation on all routes")
 struct TenantRoutesTests {
-    /// What is asked on a route, with `ID` for the id of a registration that only others have.
+    /// A request to a route. `ID` is a placeholder for the ID of another tenant's instance.
     private struct Question {
         var path: String
         var body: String?
         var type = "application/json"
     }
 
-    /// Every route that acts for a tenant has its row: whoever adds one says here how it is asked.
+    /// The requests for every tenant route. A new route must be added here.
     private static let questions: [String: [Question]] = [
         "POST /api/v1/instances": [Question(path: "/api/v1/instances", body: registration)],
         "GET /api/v1/instances": [
@@ -70,7 +70,7 @@ struct TenantRoutesTests {
 
     private static let pruneDefinition = #"{"operations":[{"delete":{"kind":"definition","name":"d2Vi"}}]}"#
 
-    /// Pages know who asks by a cookie, and what they change by a form.
+    /// The dashboard authenticates with a cookie and takes changes as forms.
     private static let dashboardQuestions: [String: [Question]] = {
         func form(_ path: String, _ fields: String) -> Question {
             Question(path: path, body: "form=mark&" + fields, type: "application/x-www-form-urlencoded")
@@ -112,7 +112,7 @@ struct TenantRoutesTests {
             "GET /v1/kv/{key...}": [Question(path: "/v1/kv/?recurse"), Question(path: "/v1/kv/a")],
             "PUT /v1/kv/{key...}": [Question(path: "/v1/kv/a", body: "1")],
             "DELETE /v1/kv/{key...}": [Question(path: "/v1/kv/?recurse"), Question(path: "/v1/kv/a")],
-            // One that is made has an id by chance, and answers would differ by it.
+            // Use a rejected TTL, because a created session would have a random ID and the responses would differ.
             "PUT /v1/session/create": [Question(path: "/v1/session/create", body: #"{"TTL":"1s"}"#)],
         ]
         let plain = [
@@ -139,7 +139,7 @@ struct TenantRoutesTests {
         return questions
     }()
 
-    /// Eureka's routes stand below several prefixes, for its two dialects.
+    /// Eureka's routes exist under several prefixes, for its two dialects.
     private static var eurekaQuestions: [String: [Question]] {
         let common: [(route: String, path: String, body: String?)] = [
             ("POST /apps/{app}", "/apps/web", eurekaInstance), ("GET /apps", "/apps", nil),
@@ -175,13 +175,13 @@ struct TenantRoutesTests {
     private static let registration =
         #"{"service_name":"web","endpoint":{"type":"tcp","value":"10.9.9.9:80"},"ttl":60}"#
 
-    /// A server's routes, where somebody else than `mine` has registrations.
+    /// A router and registry in which a tenant other than `mine` has registrations.
     private struct World {
         let registry: Registry
         let router: Router
         let routes: [(method: RequestMethod?, pattern: String, target: HTTPServer.Operation)]
         let id: String
-        /// The revision before others have written anything.
+        /// The revision before the other tenant's first write.
         let start: Int64
 
         init(others: String, clock: VirtualClock) async throws {
@@ -206,7 +206,7 @@ struct TenantRoutesTests {
             id = try #require(JSONValue.parse(answer.bytes).member("id")?.stringValue)
             let definition = #"{"content_hash":"of 10.0.0.1"}"#
             _ = await Self.ask(router, .put, "/api/v1/definitions/web", definition, token: others)
-            // A value that is no service, for the list of those.
+            // An invalid service value, so that the list of skipped values is not empty.
             try registry.apply([
                 .put(
                     namespace: Namespace(others), key: registry.layout.primaryKey(service: "web", id: "broken"),
@@ -228,7 +228,7 @@ struct TenantRoutesTests {
                     ], body: Array((body ?? "").utf8)))
         }
 
-        /// Status and text of an answer; of one that goes on, what comes until `mine` hears of its own registration.
+        /// Returns a response's status and body. A stream is read until it delivers a new registration of `mine`.
         func answer(to question: Question, _ method: RequestMethod) async throws -> String {
             let path = question.path.replacing("ID", with: id)
             let body = question.body?.replacing("id=ID", with: "id=\(id)").replacing("\"ID\"", with: "\"\(id)\"")
@@ -254,7 +254,7 @@ struct TenantRoutesTests {
             return text
         }
 
-        /// All that a tenant has, with what is left of its leases.
+        /// Returns all entries of a tenant, with their revisions and remaining leases.
         func content(of name: String) -> [String] {
             Namespace.Kind.allCases.flatMap { kind in
                 registry.range(namespace: Namespace(name, kind), lower: [], upper: nil).entries.map { entry in
@@ -285,7 +285,7 @@ struct TenantRoutesTests {
                     #expect(before.count == 3)
                     let answer = try await theirs.answer(to: question, method)
                     #expect(answer == (try await third.answer(to: question, method)), "\(method) \(question.path)")
-                    // What the question names itself comes back in refusals.
+                    // Error responses may echo an address that the request itself contains.
                     let isNamed = question.path.contains("10.0.0.1")
                     #expect((isNamed || !answer.contains("10.0.0.1")) && !answer.contains("broken"), "\(answer)")
                     #expect(theirs.content(of: "theirs") == before, "\(method) \(question.path)")
@@ -295,7 +295,7 @@ struct TenantRoutesTests {
         #expect(Set(Self.questions.keys) == asked, "rows without a route")
     }
 
-    @Test("What concerns all tenants is for none of them")
+    @Test("Operator routes reject tenants and anonymous clients")
     func operators() async throws {
         let world = try await World(others: "theirs", clock: VirtualClock())
         for (method, pattern, operation) in world.routes where operation.isForOperators {
@@ -305,7 +305,7 @@ struct TenantRoutesTests {
             let missing = await world.router.respond(to: HTTPCall(method: method ?? .get, target: path))
             #expect(missing.status == .unauthorized, "\(path)")
         }
-        // etcd's tools send the operators' token as the password of root; of others it is none.
+        // etcd tools send the operator token as the password of `root`. It is not valid for other users.
         for (pair, status) in [("cm9vdDpvcGVyYXRvcg==", HTTPStatus.ok), ("dXNlcjpvcGVyYXRvcg==", .forbidden)] {
             let answer = await world.router.respond(
                 to: HTTPCall(method: .get, target: "/v2/stats/store", headers: [.authorization: "Basic " + pair]))
@@ -344,8 +344,8 @@ struct TenantRoutesTests {
             ])
     }
 
-    /// So that no door is left out above.
-    @Test("These are all doors")
+    /// Ensures that the isolation test omits no API.
+    @Test("AllRoutes includes every source file that adds routes")
     func doors() throws {
         let sources = TestFiles.tests.deletingLastPathComponent().appending(path: "Sources")
         let walk = try #require(FileManager.default.enumerator(at: sources, includingPropertiesForKeys: nil))

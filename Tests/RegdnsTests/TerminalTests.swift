@@ -7,7 +7,7 @@ import Testing
 
 @Suite("The command line on a terminal", .timeLimit(.minutes(3)))
 struct TerminalTests {
-    /// What a person does and sees, with the program's arguments behind.
+    /// Runs the program on a pseudo-terminal of `size` and performs `steps`, such as typing or waiting for text.
     private func run(
         _ size: String, _ steps: [[any Sendable]] = [], _ arguments: [String], environment: [String: String] = [:],
         program: String? = nil
@@ -37,14 +37,14 @@ struct TerminalTests {
         return server
     }
 
-    @Test("Tables fit, and elsewhere they are whole")
+    @Test("Tables fit the terminal and are not truncated in a pipe")
     func tables() async throws {
         let server = try await filled()
         for columns in [40, 80] {
             for verb in [["get", "web"], ["list"], ["list", "--instances"], ["status"], ["definitions"]] {
                 let ended = try await run("\(columns)x24", [], verb + ["--server", server.http, "--output", "table"])
                 #expect(ended.status == 0, "\(ended)")
-                // What is said beside a table goes on in the next line.
+                // Notices next to a table are allowed to wrap.
                 let table = lines(ended).filter { !$0.hasPrefix("regdns: ") }
                 #expect(table.allSatisfy { TextWidth.of(Self.plain($0)) <= columns }, "\(ended.output)")
             }
@@ -55,7 +55,7 @@ struct TerminalTests {
         #expect(whole.contains("an-id-that-is-longer-than-any-column-should-be") && !whole.contains("\u{1B}"))
     }
 
-    @Test("Colours are there, and gone for who does not want them")
+    @Test("Colours are used unless the environment disables them")
     func colours() async throws {
         let server = try await filled()
         #expect(try await server.run("add", "web", "10.0.0.3:80", "--status", "OUT_OF_SERVICE").status == 0)
@@ -66,7 +66,7 @@ struct TerminalTests {
         }
     }
 
-    @Test("top shows changes, takes keys and sizes, and leaves the terminal as it was")
+    @Test("top shows changes, handles keys and resizing, and restores the terminal")
     func top() async throws {
         let server = try await filled()
         let arguments = ["top", "--server", server.http]
@@ -90,7 +90,7 @@ struct TerminalTests {
         }
     }
 
-    @Test("Without a terminal top is one plain page")
+    @Test("Without a terminal, top prints one plain page")
     func page() async throws {
         let server = try await filled()
         let page = try await server.run("top")
@@ -100,7 +100,7 @@ struct TerminalTests {
         #expect(nobody.status == 3 && nobody.output == "", "\(nobody)")
     }
 
-    @Test("Progress is on the terminal alone, and never in the output")
+    @Test("Progress is shown only on a terminal and never in the output")
     func progress() async throws {
         let server = try await filled()
         let folder = try TemporaryFolder()
@@ -114,6 +114,6 @@ struct TerminalTests {
         #expect(try await server.run("export").errors == "")
     }
 
-    /// Without colours.
+    /// Removes ANSI escape sequences.
     private static func plain(_ text: String) -> String { text.replacing(#/\x{1B}\[[0-9;?]*[A-Za-z]/#, with: "") }
 }

@@ -3,10 +3,10 @@ import Testing
 
 @testable import regdns
 
-@Suite("The texts of settings")
+@Suite("Setting value formats")
 struct TextFormTests {
     @Test(
-        "Durations are read as Go reads them",
+        "Durations are parsed as in Go",
         arguments: [
             ("30s", Duration.seconds(30)), ("1m30s", .seconds(90)), ("500ms", .milliseconds(500)),
             ("2h", .seconds(7_200)), ("1.5h", .seconds(5_400)), ("0", .zero), ("0s", .zero),
@@ -19,7 +19,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Texts that are no duration",
+        "Invalid durations are rejected",
         arguments: [
             "", "30", "s", "-1s", "1 s", "1d", "1.2.3s", ".s", "1s30", "10000000000h", "9999999999999999999s", "½s",
             "1m30", "inf", "0x10s",
@@ -29,7 +29,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Durations are written as short as Go writes them",
+        "Durations are formatted compactly and round-trip",
         arguments: [
             ("90s", "1m30s"), ("500ms", "500ms"), ("0", "0s"), ("2h", "2h"), ("1.5s", "1s500ms"), ("1ns", "1ns"),
         ])
@@ -40,7 +40,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Addresses with a port",
+        "Addresses with a port are parsed",
         arguments: [
             ("127.0.0.1:53", "127.0.0.1:53"), ("[::]:53", "[::]:53"), ("[0:0::1]:0", "[::1]:0"),
             ("localhost:8080", "127.0.0.1:8080"), ("0.0.0.0:65535", "0.0.0.0:65535"),
@@ -50,7 +50,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Texts that are no address with a port",
+        "Invalid addresses are rejected",
         arguments: [
             "", ":", "53", "127.0.0.1", "127.0.0.1:", "127.0.0.1:65536", "127.0.0.1:-1", "127.0.0.1:+1", "::1:53",
             "[::1]", "[::1]53", "[::1:53", "example.org:53", "1.2.3:53", "127.0.0.1:5 3",
@@ -61,7 +61,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Servers whose port may be left out",
+        "A server address without a port gets the default port",
         arguments: [
             ("9.9.9.9", "9.9.9.9:53"), ("2001:db8::1", "[2001:db8::1]:53"), ("[2001:db8::1]:5", "[2001:db8::1]:5"),
         ])
@@ -70,7 +70,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Who can reach a listener",
+        "Loopback addresses are recognised",
         arguments: [
             ("127.0.0.1:1", true), ("127.8.0.1:1", true), ("[::1]:1", true), ("0.0.0.0:1", false), ("[::]:1", false),
             ("10.0.0.1:1", false), ("[::ffff:127.0.0.1]:1", false),
@@ -80,7 +80,7 @@ struct TextFormTests {
     }
 
     @Test(
-        "Networks",
+        "Networks are parsed",
         arguments: [
             ("10.0.0.0/8", "10.0.0.0/8"), ("::/0", "::/0"), ("10.1.2.3", "10.1.2.3/32"), ("fd00::1", "fd00::1/128"),
         ])
@@ -89,13 +89,13 @@ struct TextFormTests {
     }
 
     @Test(
-        "Texts that are no network",
+        "Invalid networks are rejected",
         arguments: ["", "/8", "10.0.0.0/33", "::/129", "10.0.0.0/", "10.0.0/8", "a/8", "10.0.0.0/+8"])
     func noNetworks(text: String) {
         #expect(NetworkText.parse(text) == nil)
     }
 
-    @Test("Yes and no in the usual words")
+    @Test("Booleans accept the common spellings")
     func booleans() {
         for word in ["true", "TRUE", "t", "yes", "on", "1"] { #expect(ValueForm<Bool>.boolean.read(word) == true) }
         for word in ["false", "F", "no", "Off", "0"] { #expect(ValueForm<Bool>.boolean.read(word) == false) }
@@ -103,25 +103,25 @@ struct TextFormTests {
     }
 
     @Test(
-        "Seconds as a number or a whole duration",
+        "Seconds can be a number or a duration in whole seconds",
         arguments: [("0", 0), ("3600", 3_600), ("1h", 3_600), ("2147483647", 2_147_483_647)])
     func seconds(text: String, expected: Int) {
         #expect(ValueForm<Int>.seconds.read(text) == expected)
     }
 
-    @Test("Texts that are no seconds", arguments: ["", "-1", "1.5s", "500ms", "2147483648", "1e3", "abc"])
+    @Test("Invalid numbers of seconds are rejected", arguments: ["", "-1", "1.5s", "500ms", "2147483648", "1e3", "abc"])
     func noSeconds(text: String) {
         #expect(ValueForm<Int>.seconds.read(text) == nil)
     }
 
     @Test(
-        "The nearest known word",
+        "A misspelled setting suggests the closest known one",
         arguments: [("dsn", "dns"), ("lease-defalt", "lease-default"), ("htttp", "http"), ("zonnes", "zones")])
     func nearest(word: String, expected: String) {
         #expect(SettingTable.meant(word) == "did you mean '\(expected)'? ")
     }
 
-    @Test("Errors stay one line and cannot steer the terminal")
+    @Test("Errors escape newlines and terminal control sequences")
     func oneLine() {
         let error = UserError(what: "a\nb", why: "\u{1B}[31m", remedy: "x")
         #expect(error.description == "regdns: a\\nb: \\u{1b}[31m; x")

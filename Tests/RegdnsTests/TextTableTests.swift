@@ -5,7 +5,7 @@ import Testing
 @Suite("Text on a terminal")
 struct TextTableTests {
     @Test(
-        "Characters take as many columns as terminals give them",
+        "Text width matches the columns that terminals use",
         arguments: [
             ("abc", 3), ("", 0), ("é", 1), ("e\u{301}", 1), ("日本", 4), ("한글", 4), ("\u{1112}\u{1161}\u{11AB}", 2),
             ("👍", 2), ("👩‍👩‍👧", 2), ("🇩🇪", 2), ("❤\u{FE0F}", 2), ("…", 1), ("ａ", 2), ("a\u{200B}b", 2), ("ไก่", 2),
@@ -13,7 +13,7 @@ struct TextTableTests {
     func width(text: String, columns: Int) { #expect(TextWidth.of(text) == columns) }
 
     @Test(
-        "What is too long ends with an ellipsis, or has it in the middle",
+        "Long text is truncated with an ellipsis at the end or in the middle",
         arguments: [
             ("abcdef", 6, "abcdef", "abcdef"), ("abcdef", 5, "abcd…", "ab…ef"), ("abcdef", 4, "abc…", "ab…f"),
             ("abcdef", 1, "…", "…"), ("abcdef", 0, "", ""), ("日本語", 4, "日…", "日…"), ("日本語", 5, "日本…", "日…語"),
@@ -35,7 +35,7 @@ struct TextTableTests {
             ["日本", "1024", .init("-", .down), "tcp", "-"],
         ])
 
-    @Test("A file gets everything, numbers at the right")
+    @Test("Output to a file is not truncated, and numbers are right-aligned")
     func whole() {
         #expect(
             Self.table.text(on: .none).split(separator: "\n") == [
@@ -45,13 +45,13 @@ struct TextTableTests {
             ])
     }
 
-    @Test("A terminal of any width gets lines that fit, and what matters longest")
+    @Test("Lines fit any terminal width, and the least important columns are dropped first")
     func fits() {
         for columns in 24...100 {
             let lines = Self.table.lines(on: Screen(columns: columns))
             #expect(lines.allSatisfy { TextWidth.of($0) <= columns }, "\(columns): \(lines)")
             #expect(lines.count == 3 && lines[1].contains("10.0.0.1:80") && lines[2].contains("1024"), "\(lines)")
-            // What all rows have says nothing.
+            // A column in which every row has the default value is hidden.
             #expect(!lines[0].contains("KIND"))
         }
         let lines = Self.table.lines(on: Screen(columns: 60))
@@ -60,7 +60,7 @@ struct TextTableTests {
     }
 
     @Test(
-        "Colours are for terminals that want them",
+        "Colour follows TERM, NO_COLOR and CLICOLOR",
         arguments: [
             (["TERM": "xterm"], true), (["TERM": "xterm", "NO_COLOR": ""], true), ([:], false),
             (["TERM": "xterm", "NO_COLOR": "1"], false), (["TERM": "dumb"], false),
@@ -73,7 +73,7 @@ struct TextTableTests {
     }
 
     @Test(
-        "A word is meant when most of it is there",
+        "A suggestion is made only for a close misspelling",
         arguments: [
             ("wbe", "did you mean 'web'? "), ("databse", "did you mean 'database'? "), ("web", ""), ("zzz", ""),
             ("", ""),

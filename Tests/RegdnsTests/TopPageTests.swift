@@ -7,7 +7,7 @@ import Testing
 struct TopPageTests {
     private static func object(_ text: String) throws -> JSONValue { try JSONValue.parse(Array(text.utf8)) }
 
-    /// A busy cluster with trouble.
+    /// Returns a model of a busy cluster with several problems.
     private func model() throws -> TopModel {
         var model = TopModel()
         model.status = try Self.object(
@@ -34,7 +34,7 @@ struct TopPageTests {
         return model
     }
 
-    @Test("It fills a window of any size, and no more")
+    @Test("The page fills a window of any size exactly")
     func sizes() throws {
         let model = try model()
         for rows in 1...60 {
@@ -48,7 +48,7 @@ struct TopPageTests {
         }
     }
 
-    @Test("What is wrong stands at the top, and has its colour")
+    @Test("Problems appear at the top and in colour")
     func troubles() throws {
         let lines = TopPage(screen: Screen(columns: 120, hasColours: true), rows: 50).lines(try model())
         #expect(lines[0] == "n1 is \u{1B}[31mnot ready: the disk is full\u{1B}[0m, up for 1d3h, version 1.2")
@@ -61,7 +61,7 @@ struct TopPageTests {
         }
     }
 
-    @Test("Services are ordered by what is asked for, and gone instances count no more")
+    @Test("Services are sorted by the selected order, and removed instances are not counted")
     func order() throws {
         let model = try model()
         #expect(model.rows(by: .instances).first?.instances == 3)

@@ -11,7 +11,7 @@ import Testing
 struct TransferTests {
     private static let header = #"{"format":"regdns registrations","version":1}"#
 
-    /// One of each kind, with all that can be said of it.
+    /// Instances, a definition and keys that together use every optional field.
     private static let lines = [
         #"{"definition":"web","value":{"docker_hash":"h","requirements":{"cpu":2.0},"own":[1,{"a":null}]}}"#,
         #"{"instance":{"service_name":"a b/c","instance_id":"x/y","endpoint":{"type":"tcp","value":"any text"},"#
@@ -40,7 +40,7 @@ struct TransferTests {
         RegistryImport.Outcome.allCases.map { summary.member($0.rawValue)?.int64Value ?? -1 }
     }
 
-    @Test("What was exported, imported into an empty server and exported again is the same, line by line")
+    @Test("Exporting, importing into an empty server and exporting again gives the same lines")
     func roundTrip() async throws {
         let first = try await RunningServer()
         #expect(try await counts(load(first).summary) == [6, 0, 0, 0, 0])
@@ -58,7 +58,7 @@ struct TransferTests {
         #expect(try await second.run("lookup", "db.east.skydns.local").output == "10.0.0.9\n")
     }
 
-    @Test("A second import changes nothing but leases, and a changed line replaces what it names")
+    @Test("A second import only renews leases, and a changed line replaces its entry")
     func again() async throws {
         let server = try await RunningServer()
         _ = try await load(server)
@@ -75,7 +75,7 @@ struct TransferTests {
         #expect(try await server.run("export").output == changed)
     }
 
-    @Test("--lease decides how long they stay")
+    @Test("--lease replaces the leases in the file")
     func lease() async throws {
         let server = try await RunningServer()
         _ = try await load(server, Self.whole, ["--lease", "2m"])
@@ -89,7 +89,7 @@ struct TransferTests {
         #expect(wrong.status == 2 && wrong.errors.contains("'soon' is not a duration"))
     }
 
-    @Test("Broken lines are named with what was expected, and the others are taken", arguments: [false, true])
+    @Test("Invalid lines are reported with what was expected, and the other lines are imported", arguments: [false, true])
     func refusals(isDry: Bool) async throws {
         let server = try await RunningServer()
         let cases = [
@@ -116,7 +116,7 @@ struct TransferTests {
         #expect(try await server.run("get", "web").status == (isDry ? 1 : 0))
     }
 
-    @Test("Files that are no export, and servers that are none, end it before anything is done")
+    @Test("An invalid file or an unreachable server aborts before any change")
     func nothing() async throws {
         let server = try await RunningServer()
         for (text, words) in [
@@ -137,7 +137,7 @@ struct TransferTests {
         }
     }
 
-    @Test("Tenants move their own alone, and strangers are refused")
+    @Test("Tenants transfer only their own namespace, and anonymous clients are refused")
     func tenants() async throws {
         let server = try await RunningServer(["--auth", "trusted"])
         #expect(try await counts(load(server, Self.whole, ["--namespace", "red"]).summary) == [6, 0, 0, 0, 0])
@@ -146,7 +146,7 @@ struct TransferTests {
         #expect(try await server.run("export").status == 1)
     }
 
-    @Test("What a source has found is its own")
+    @Test("Discovered instances are exported only with --sources")
     func sources() async throws {
         let folder = try TemporaryFolder()
         _ = try folder.write(
@@ -160,7 +160,7 @@ struct TransferTests {
         #expect(try await server.run("export", "--sources").output.contains(#""service_name":"found""#))
     }
 
-    @Test("Many take seconds, and an import that was interrupted goes on", .timeLimit(.minutes(3)))
+    @Test("An interrupted import of many entries resumes", .timeLimit(.minutes(3)))
     func many() async throws {
         let server = try await RunningServer()
         let lines = (0..<4_000).map { number in
@@ -182,7 +182,7 @@ struct TransferTests {
         #expect(try await server.run("export").output.split(separator: "\n").count == 4_001)
     }
 
-    @Test("Objects are found in pieces of any length")
+    @Test("ObjectSplitter finds objects in chunks of any length")
     func pieces() {
         let text = Array(#"{"a":[{"b":{"c":"}\"{"}},{},{"d":[1]}],"e":{}}"#.utf8)
         for length in 1...text.count {

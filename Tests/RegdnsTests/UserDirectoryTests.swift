@@ -8,7 +8,7 @@ import Tokens
 
 @testable import regdns
 
-@Suite("Users of etcd's clients")
+@Suite("etcd user directory")
 struct UserDirectoryTests {
     private let clock = VirtualClock()
     private let users: UserFile
@@ -29,7 +29,7 @@ struct UserDirectoryTests {
         return nil
     }
 
-    @Test("A password is good for its user alone; root has the operators' token")
+    @Test("A password is valid only for its user, and root's password is the operator token")
     func passwords() async {
         let directory = directory()
         for _ in 0..<2 { #expect(holder(await directory.check("a", "good")) == .user("a")) }
@@ -40,7 +40,7 @@ struct UserDirectoryTests {
         #expect(directory.counts.refused == 5 && directory.counts.waiting == 0)
     }
 
-    @Test("Who shows a good password while the users change is asked once more, by those of now")
+    @Test("A password check in progress is repeated against the new users after a reload")
     func change() async {
         for (users, expected) in [(nil, .user("a")), (UserFile(), nil)] as [(UserFile?, UserDirectory.Holder?)] {
             var isMeanwhile = false
@@ -52,7 +52,7 @@ struct UserDirectoryTests {
                     await Task.yield()
                 }
                 directory.use(users)
-                // Else it was checked before, on a busy machine.
+                // On a busy machine the check may finish before the reload, in which case the loop retries.
                 isMeanwhile = directory.counts.waiting > 0
                 let found = holder(await verdict)
                 if isMeanwhile { #expect(found == expected) }
@@ -60,7 +60,7 @@ struct UserDirectoryTests {
         }
     }
 
-    @Test("A session ends when nobody has used it for five minutes, and when the users change")
+    @Test("A session expires after five idle minutes and when the users are reloaded")
     func sessions() {
         let directory = directory()
         let token = directory.openSession(.user("a"))
@@ -81,7 +81,7 @@ struct UserDirectoryTests {
         #expect(directory.user("a") == nil)
     }
 
-    @Test("Too many passwords at once are refused without being checked")
+    @Test("Excess concurrent password checks are refused without hashing")
     func bound() async {
         guard case .busy = await directory(waitingMax: 0).check("a", "good") else {
             Issue.record("there was no room")
@@ -89,7 +89,7 @@ struct UserDirectoryTests {
         }
     }
 
-    @Test("'keygen user' writes the line that the server reads, and the etcd port takes the user")
+    @Test("'keygen user' writes a line that the server reads, and the etcd port accepts the user")
     func program() async throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: "regdns-users-\(UUID())")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)

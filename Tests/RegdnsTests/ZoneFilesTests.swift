@@ -9,15 +9,16 @@ import Testing
 
 @testable import regdns
 
-/// Zone files as people have them: behind links, in folders that are swapped, called as BIND's users call them, broken.
+/// Tests zone files behind links, in swapped directories, with BIND-style names, and with errors.
 @Suite("Zone files")
 struct ZoneFilesTests {
-    /// A zone without `$ORIGIN`: its name comes from elsewhere. All have one length.
+    /// Returns a zone without `$ORIGIN`, so its name comes from the file name or a flag. Two-digit hosts give texts of
+    /// equal length.
     static func zone(www host: Int) -> String {
         "$TTL 60\n@ IN SOA ns1 host 1 2 3 4 5\n@ IN NS ns1\nns1 IN A 192.0.2.1\nwww IN A 192.0.2.\(host)\n"
     }
 
-    /// Makes folders with one zone each.
+    /// Creates directories with one zone file each.
     private static func make(_ folders: KeyValuePairs<String, Int>, in parent: TemporaryFolder) throws {
         for (path, host) in folders {
             try FileManager.default.createDirectory(
@@ -31,7 +32,7 @@ struct ZoneFilesTests {
             atPath: "\(parent.path)/\(name)", withIntermediateDirectories: false)
     }
 
-    /// Also over what stands there.
+    /// Renames a file or directory, replacing the destination.
     private static func move(_ old: String, to new: String, in parent: TemporaryFolder) throws {
         let result = unsafe rename("\(parent.path)/\(old)", "\(parent.path)/\(new)")
         try #require(result == 0)
@@ -48,17 +49,18 @@ struct ZoneFilesTests {
 
     // MARK: Changes
 
-    /// How a file comes to hold something else, with the folder that the server is given.
+    /// A way of changing a zone file's contents.
     enum Swap: String, CaseIterable, Sendable {
-        /// A ConfigMap: `example.test.zone` leads to `..data/example.test.zone`, and `..data` is replaced.
+        /// Like a Kubernetes ConfigMap: `example.test.zone` links to `..data/example.test.zone`, and `..data` is
+        /// replaced.
         case linkedData
-        /// The folder is a link that is replaced, as git-sync does.
+        /// The directory is a link that is replaced, as git-sync does.
         case linkedFolder
-        /// The folder is renamed away, and another one takes its name.
+        /// The directory is renamed, and another one takes its name.
         case renamedFolder
-        /// The file is written in place, and its time is put back.
+        /// The file is overwritten in place, and its modification time is restored.
         case sameTime
-        /// The link leads to a file elsewhere, which is replaced.
+        /// The file is a link whose target is replaced.
         case linkedFile
 
         var folder: String { self == .linkedFolder ? "current" : "zones" }
@@ -105,7 +107,7 @@ struct ZoneFilesTests {
         }
     }
 
-    @Test("A change is noticed however it comes about", arguments: Swap.allCases)
+    @Test("Every kind of change is detected", arguments: Swap.allCases)
     func swaps(swap: Swap) async throws {
         let place = try TemporaryFolder()
         try swap.prepare(place)
@@ -115,7 +117,7 @@ struct ZoneFilesTests {
         try await server.answers("www.example.test", "192.0.2.22\n")
     }
 
-    @Test("Files that a zone includes are followed, missing ones too")
+    @Test("Included files are watched, even if they are missing at first")
     func includedFiles() async throws {
         let place = try TemporaryFolder()
         let file = try place.write("example.test.zone", Self.zone(www: 11) + "$INCLUDE more\n")
@@ -127,7 +129,7 @@ struct ZoneFilesTests {
         try await server.answers("more.example.test", "192.0.2.2\n")
     }
 
-    @Test("A folder that is away, or empty in place of another, takes no zone along")
+    @Test("Zones stay loaded when the directory disappears or is replaced by an empty one")
     func folderAway() async throws {
         let place = try TemporaryFolder()
         try Self.make(["zones": 11], in: place)
@@ -147,7 +149,7 @@ struct ZoneFilesTests {
     // MARK: Names
 
     @Test(
-        "Files are found by the names that people give them",
+        "Files with the common naming conventions are loaded",
         arguments: ["example.test.zone", "db.example.test", "example.test.db", "db.example.test.zone"])
     func names(file: String) async throws {
         let place = try TemporaryFolder()
@@ -162,7 +164,7 @@ struct ZoneFilesTests {
         _ = try await server.process.error(containing: file + "~")
     }
 
-    @Test("What is left out is named", arguments: ["serve", "check-config"])
+    @Test("Skipped files are reported", arguments: ["serve", "check-config"])
     func leftOut(verb: String) async throws {
         let place = try TemporaryFolder()
         _ = try place.write("example.test", Self.zone(www: 11))
@@ -188,7 +190,7 @@ struct ZoneFilesTests {
         }
     }
 
-    @Test("--zone gives files of any name, one for several zones, and the folder leaves them alone")
+    @Test("--zone loads a file of any name for several zones, and the directory scan skips it")
     func namedZones() async throws {
         let place = try TemporaryFolder()
         let file = try place.write("db.192.0.2", Self.zone(www: 11))
@@ -220,7 +222,7 @@ struct ZoneFilesTests {
 
     // MARK: Broken files
 
-    /// A file that cannot be served, with what `check-config` and the log say of it.
+    /// Files that cannot be served, with the message that `check-config` and the log give for each.
     static let broken: [(make: @Sendable (TemporaryFolder) throws -> Void, why: String)] = [
         ({ _ = try $0.write("bad.test.zone", zone(www: 300)) }, "bad.test.zone:5: A data is '192.0.2.300', expected "),
         ({ try link("bad.test.zone", to: "nowhere", in: $0) }, "bad.test.zone: is a link to nowhere, which does not "),
@@ -229,7 +231,7 @@ struct ZoneFilesTests {
         ({ _ = try $0.write("bad.test.zone", "$ORIGIN bad.test\n" + zone(www: 1)) }, "bad.test.zone:1: $ORIGIN is "),
     ]
 
-    @Test("A broken file costs its own zone alone", arguments: ZoneFilesTests.broken.indices)
+    @Test("An invalid file affects only its own zone", arguments: ZoneFilesTests.broken.indices)
     func brokenAtStart(index: Int) async throws {
         let place = try TemporaryFolder()
         _ = try place.write("good.test.zone", Self.zone(www: 11))
@@ -252,14 +254,14 @@ struct ZoneFilesTests {
         _ = try place.write("bad.test.zone", Self.zone(www: 22))
         try await server.answers("www.bad.test", "192.0.2.22\n")
         #expect(try await server.degraded() == "")
-        // What was good once stays.
+        // The last valid version stays loaded.
         _ = try place.write("bad.test.zone", Self.zone(www: 300))
         _ = try await server.process.error(containing: "; still serving the previous version of the zone")
         #expect(try await server.run("lookup", "www.bad.test").output == "192.0.2.22\n")
         #expect(try await server.degraded().contains("bad.test.zone:5: "))
     }
 
-    @Test("Files that do not say which zone they hold, or another one than they should, are told")
+    @Test("Files with an unknown, unexpected or duplicate zone are reported")
     func unclearFiles() async throws {
         let place = try TemporaryFolder()
         let address = try place.write("db.192.168.1", Self.zone(www: 11))
@@ -280,12 +282,12 @@ struct ZoneFilesTests {
             #expect(try await server.degraded().contains(line))
         }
         #expect(try await server.run("lookup", "www.example.test").output == "192.0.2.22\n")
-        // Whoever comes next takes over.
+        // The other file for the zone takes over.
         try FileManager.default.removeItem(atPath: second)
         try await server.answers("www.example.test", "192.0.2.11\n")
     }
 
-    @Test("An alias beside a registration waits for its end, and costs no restarted server its zone")
+    @Test("A CNAME that conflicts with an instance blocks a reload but not a restart")
     func aliasBesideRegistration() async throws {
         let place = try TemporaryFolder()
         let flags = ["--zones", place.path + "/zones", "--data-dir", place.path + "/data"]
@@ -308,7 +310,7 @@ struct ZoneFilesTests {
         }
     }
 
-    @Test("Wrong values of --zone end with 2", arguments: ["example.test", "=file", "a..b=file", "a.test=x,A.test.=y"])
+    @Test("Invalid --zone values exit with status 2", arguments: ["example.test", "=file", "a..b=file", "a.test=x,A.test.=y"])
     func wrongValues(text: String) async throws {
         let ended = try await RegdnsProcess.run(["check-config", "--zone", text])
         #expect(ended.status == 2)
@@ -317,14 +319,14 @@ struct ZoneFilesTests {
 }
 
 extension RunningServer {
-    /// Waits for the answer to a question of type A.
+    /// Waits until an A query for `name` returns `expected`.
     fileprivate func answers(_ name: String, _ expected: String) async throws {
         _ = try await eventually("\(name) is \(expected)") { () -> Bool? in
             try await run("lookup", name).output == expected ? true : nil
         }
     }
 
-    /// What `status` says of the zone files, one line each.
+    /// Returns the zone degradations from `regdns status`, one per line.
     fileprivate func degraded() async throws -> String {
         let status = try JSONValue.parse(Array(try await run("status", "--output", "json").output.utf8))
         return (status.member("degraded")?.arrayValue ?? []).filter { $0.member("what")?.stringValue == "zones" }

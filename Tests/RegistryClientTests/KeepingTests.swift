@@ -2,8 +2,8 @@ import RegistryClient
 import Synchronization
 import Testing
 
-/// When a registration is renewed and made again, with a clock and a server of the test.
-@Suite("Keeping a registration", .timeLimit(.minutes(1)))
+/// Heartbeats and re-registration, with a manual clock and a scripted server.
+@Suite("Lease renewal", .timeLimit(.minutes(1)))
 struct KeepingTests {
     private let clock = ManualClock()
 
@@ -13,7 +13,7 @@ struct KeepingTests {
         return try RegdnsClient(servers: servers.map(\.url), settings: settings)
     }
 
-    @Test("Heartbeats come within a third of the lease, and not all at the same distance")
+    @Test("Heartbeats are sent within a third of the lease, with jitter")
     func schedule() async throws {
         let server = try await ScriptedRegistry { _ in .init(json: ["id": "a", "ttl": 30]) }
         let registration = try await client(server).register(NewInstance("web", at: "10.0.0.1:80"))
@@ -31,7 +31,7 @@ struct KeepingTests {
         #expect(await server.requests.next()?.line == "DELETE /api/v1/instances/a")
     }
 
-    @Test("A server that cannot answer is asked no more often than otherwise; what is gone is registered again")
+    @Test("Retries back off to the heartbeat interval, and a lost instance is registered again")
     func loss() async throws {
         let status = Mutex(503)
         let server = try await ScriptedRegistry { request in
@@ -48,7 +48,7 @@ struct KeepingTests {
             #expect(await server.requests.next()?.line == "PUT /api/v1/instances/a/heartbeat")
         }
         #expect(last > .seconds(7))
-        // Who sleeps has had the last answer.
+        // A new sleep means that the last response has been handled.
         let pause = try #require(await clock.sleeps.next())
         status.withLock { $0 = 410 }
         clock.advance(by: pause)
@@ -58,7 +58,7 @@ struct KeepingTests {
         try await registration.deregister()
     }
 
-    @Test("Those that a client keeps are renewed together; one that is gone is registered again")
+    @Test("A client's heartbeats are batched, and an instance reported as gone is registered again")
     func together() async throws {
         let server = try await ScriptedRegistry { request in
             if request.line == "POST /api/v1/heartbeats" { return .init(json: ["renewed": 2, "gone": ["b"]]) }
@@ -78,7 +78,7 @@ struct KeepingTests {
         for registration in registrations { try await registration.deregister() }
     }
 
-    @Test("Servers that take no lists get single heartbeats")
+    @Test("A server without the batch endpoint gets individual heartbeats")
     func earlierServer() async throws {
         let server = try await ScriptedRegistry { request in
             if request.line == "POST /api/v1/heartbeats" { return .init(status: 404) }
@@ -103,14 +103,14 @@ struct KeepingTests {
         return registrations
     }
 
-    /// Lets time pass until the first of those who sleep wakes.
+    /// Advances the clock until the first of `count` sleepers wakes.
     private func wakeOne(of count: Int) async throws {
         var pauses: [Duration] = []
         for _ in 0..<count { pauses.append(try #require(await clock.sleeps.next())) }
         clock.advance(by: pauses.min() ?? .zero)
     }
 
-    @Test("A lease that ends before the answer is here is asked for longer")
+    @Test("A lease shorter than the round trip is replaced by a longer one")
     func shortLease() async throws {
         let clock = clock
         let server = try await ScriptedRegistry { request in
@@ -126,7 +126,7 @@ struct KeepingTests {
         try await registration.deregister()
     }
 
-    @Test("A change is kept, also over a loss")
+    @Test("A status change survives re-registration")
     func change() async throws {
         let server = try await ScriptedRegistry { request in
             .init(
@@ -146,10 +146,10 @@ struct KeepingTests {
     }
 }
 
-/// Tasks that are cancelled, in every state.
+/// Task cancellation in each state of the client.
 @Suite("Cancellation", .timeLimit(.minutes(1)))
 struct CancellationTests {
-    @Test("While it registers: nobody waits, and what the server made of it goes")
+    @Test("Cancelling a registration returns immediately and deregisters the instance later")
     func registering() async throws {
         let (answers, answer) = AsyncStream<Void>.makeStream()
         let server = try await ScriptedRegistry { request in
@@ -166,7 +166,7 @@ struct CancellationTests {
         #expect(await server.requests.next()?.line == "DELETE /api/v1/instances/a")
     }
 
-    @Test("While it waits for a connection, and for an answer")
+    @Test("A call can be cancelled while it waits for a connection or a response")
     func waiting() async throws {
         let server = try await ScriptedRegistry { _ in nil }
         var settings = RegdnsClient.Settings()
@@ -181,7 +181,7 @@ struct CancellationTests {
         }
     }
 
-    @Test("While no server can be had")
+    @Test("keepRegistered can be cancelled while no server is reachable")
     func unreachable() async throws {
         let notices = Notices()
         let client = try RegdnsClient("http://127.0.0.1:1", settings: notices.settings)
@@ -191,7 +191,7 @@ struct CancellationTests {
         try await task.value
     }
 
-    @Test("Within the scope of a registration, and while changes are read")
+    @Test("Cancelling withRegistration ends the change stream and deregisters the instance")
     func scope() async throws {
         let server = try await RegistryProcess()
         let client = try RegdnsClient(server.url)

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// A clock that stands still until a test moves it, and tells how long others mean to sleep.
+/// A clock that advances only when the test says so, and reports each sleep.
 final class ManualClock: Clock, Sendable {
     struct Instant: InstantProtocol {
         var time: Duration
@@ -17,7 +17,7 @@ final class ManualClock: Clock, Sendable {
     }
 
     private let state = Mutex(State())
-    /// Every sleep that begins.
+    /// The duration of each sleep, as it starts.
     let sleeps: AsyncStream<Duration>
     private let told: AsyncStream<Duration>.Continuation
 
@@ -44,7 +44,7 @@ final class ManualClock: Clock, Sendable {
         try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { waiter in
                 let (left, isCancelled) = state.withLock { state in
-                    // Looked at once: it may be cancelled at any time.
+                    // Read the flag only once, because it can change at any time.
                     let isCancelled = Task.isCancelled
                     let left = state.now.duration(to: deadline)
                     if left > .zero, !isCancelled { state.sleepers[number] = (deadline, waiter) }

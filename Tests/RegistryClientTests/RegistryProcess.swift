@@ -3,12 +3,12 @@ import RegdnsTestKit
 import RegistryClient
 import Testing
 
-/// The real server, on ports that the kernel chose.
+/// A real regdns process on ephemeral ports.
 final class RegistryProcess: Sendable {
     private let child: ChildProcess
     let url: String
 
-    /// - Parameter port: of HTTP; 0: any.
+    /// - Parameter port: The HTTP port, or 0 for an ephemeral one.
     init(_ flags: [String] = [], port: Int = 0) async throws {
         let tests = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath()
         let built = tests.deletingLastPathComponent().appending(path: "regdns").path()
@@ -26,14 +26,14 @@ final class RegistryProcess: Sendable {
 
     deinit { child.signal(SIGKILL) }
 
-    /// As a crash does.
+    /// Kills the process to simulate a crash.
     func kill() async throws {
         child.signal(SIGKILL)
         _ = try await child.end()
     }
 }
 
-/// What a client tells of itself, for who waits for it.
+/// Collects a client's notices so that a test can wait for them.
 final class Notices: Sendable {
     let all: AsyncStream<RegdnsNotice>
     private let told: AsyncStream<RegdnsNotice>.Continuation
@@ -46,24 +46,24 @@ final class Notices: Sendable {
         return settings
     }
 
-    /// Returns when there is one of this kind.
+    /// Waits for the next notice of this kind.
     func wait(for kind: RegdnsNotice.Kind) async -> RegdnsNotice? { await all.first { $0.kind == kind } }
 }
 
 extension AsyncStream {
-    /// The next element, for who has no iterator.
+    /// Returns the next element without needing an iterator.
     func next() async -> Element? { await first { _ in true } }
 }
 
 extension ServiceChanges.Iterator {
-    /// The next change, which there has to be.
+    /// Returns the next change, or throws if the sequence has ended.
     mutating func one() async throws -> ServiceChange {
         guard let change = try await next() else { throw CancellationError() }
         return change
     }
 }
 
-/// Returns when it holds; a test whose condition never does is ended by its time limit.
+/// Polls until the condition is true. The test's time limit ends the wait otherwise.
 func until(_ condition: () async throws -> Bool) async throws {
     while try await !condition() { try await Task.sleep(for: .milliseconds(20)) }
 }

@@ -6,7 +6,7 @@ import NIOPosix
 import RegistryClient
 import Synchronization
 
-/// A server whose answers a test gives, and which tells what it was asked.
+/// An HTTP server that responds as the test specifies and records its requests.
 final class ScriptedRegistry: Sendable {
     struct Request: Sendable {
         let line: String
@@ -22,7 +22,7 @@ final class ScriptedRegistry: Sendable {
     let url: String
     private let listener: any Channel
 
-    /// - Parameter answer: nil keeps the client waiting.
+    /// - Parameter answer: Returns the response, or nil to leave the client waiting.
     init(_ answer: @escaping @Sendable (Request) async -> Answer?) async throws {
         let (requests, told) = AsyncStream<Request>.makeStream()
         self.requests = requests

@@ -5,9 +5,9 @@ import RegistryClient
 import Testing
 
 /// The library against real servers.
-@Suite("Registering and finding", .timeLimit(.minutes(2)))
+@Suite("RegdnsClient against real servers", .timeLimit(.minutes(2)))
 struct ServerTests {
-    @Test("Everything that is registered of an instance is found again")
+    @Test("Every registered property of an instance is returned by a lookup")
     func everything() async throws {
         let server = try await RegistryProcess()
         let client = try RegdnsClient(server.url)
@@ -28,7 +28,7 @@ struct ServerTests {
         #expect(try await client.instance("one")?.service == "web")
         #expect(try await client.services() == ["web"])
 
-        // Whoever changes the status of another's leaves the rest as it is.
+        // Setting the status by ID preserves the other properties.
         try await client.setStatus(.outOfService, of: "one")
         #expect(try await client.instances(of: "web").isEmpty)
         let out = try #require(await client.instances(of: "web", status: nil).first)
@@ -43,7 +43,7 @@ struct ServerTests {
         #expect(failure?.code == .gone)
     }
 
-    @Test("Definitions, with members of their authors")
+    @Test("Definitions can be created, read and deleted, and keep their custom fields")
     func definitions() async throws {
         let server = try await RegistryProcess()
         let client = try RegdnsClient(server.url)
@@ -61,7 +61,7 @@ struct ServerTests {
         #expect(try await client.undefine("web") == false)
     }
 
-    @Test("Failures have a kind, the server and its reason")
+    @Test("Errors carry a code, the server and its reason")
     func failures() async throws {
         let server = try await RegistryProcess()
         func failure(_ call: () async throws -> Void) async -> RegdnsError? {
@@ -88,7 +88,7 @@ struct ServerTests {
         #expect(await failure { for try await _ in changes {} }?.code == .unauthorized)
     }
 
-    @Test("A server that comes back without its memory gets registrations and watchers again")
+    @Test("Registrations and watches recover after a server restarts without its data")
     func restart() async throws {
         let port = try #require(await FreePorts.take(1).first)
         var server = try await RegistryProcess(port: port)
@@ -97,7 +97,7 @@ struct ServerTests {
         var instance = NewInstance("web", at: "10.0.0.1:80")
         instance.lease = .time(.seconds(3))
         let registration = try await client.register(instance)
-        // A watcher that hears of it, and of nothing else.
+        // Watch the service, which has only this instance.
         var changes = client.changes(of: "web").makeAsyncIterator()
         var list: [ServiceInstance] = []
         list.apply(try await changes.one())
@@ -115,7 +115,7 @@ struct ServerTests {
         while !list.isEmpty { list.apply(try await changes.one()) }
     }
 
-    @Test("Of two servers one dies: the other has the registration, and goes on with the changes")
+    @Test("When one of two servers dies, the registration and the watch fail over to the other")
     func failover() async throws {
         let (first, second) = (try await RegistryProcess(), try await RegistryProcess())
         let notices = Notices()
@@ -134,7 +134,7 @@ struct ServerTests {
         #expect(try await there.instances(of: "web").isEmpty)
     }
 
-    @Test("Thousands of registrations share a few connections, and their heartbeats a few requests")
+    @Test("Thousands of registrations share a few connections and a few heartbeat requests")
     func many() async throws {
         let server = try await RegistryProcess()
         let clock = ManualClock()
@@ -155,7 +155,7 @@ struct ServerTests {
         var heartbeats: [String: String?] = [:]
         for instance in try await other.instances(of: "web") { heartbeats[instance.id] = instance.lastHeartbeat }
         #expect(heartbeats.count == registrations.count)
-        // All of them are due at once.
+        // Make all heartbeats due at the same time.
         let before = client.servers.current.counts.requests
         clock.advance(by: .seconds(100))
         try await until {
@@ -165,7 +165,7 @@ struct ServerTests {
         #expect(client.servers.current.counts.connections <= 16)
     }
 
-    @Test("Certificates")
+    @Test("An HTTPS server is trusted only with its CA bundle")
     func tls() async throws {
         let authority = try await TestAuthority()
         let own = try await authority.issue("server", names: "IP:127.0.0.1")

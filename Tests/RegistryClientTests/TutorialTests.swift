@@ -16,19 +16,19 @@ struct TutorialTests {
         text.split(separator: "\n").map { $0.trimmingCharacters(in: .whitespaces) }
     }
 
-    @Test("Its code is the code that is compiled")
+    @Test("The guide's code blocks match the compiled tutorial")
     func code() throws {
         let compiled = Self.lines(try Self.text("Tests/RegistryClientTests/Tutorial.swift")).joined(separator: "\n")
         let parts = try Self.text("docs/guides/swift-client.md").components(separatedBy: "```swift\n").dropFirst()
         let blocks = parts.compactMap { $0.components(separatedBy: "\n```").first }
         #expect(blocks.count > 8)
-        // The first one is the manifest that Tests/Elsewhere uses.
+        // Skip the first block, which is the manifest that Tests/Elsewhere uses.
         for block in blocks.dropFirst() {
             #expect(compiled.contains(Self.lines(block).joined(separator: "\n")), "\(block)")
         }
     }
 
-    @Test("It does what the page says")
+    @Test("The tutorial produces the output that the guide describes")
     func run() async throws {
         let server = try await RegistryProcess()
         let told = Mutex<[String]>([])
@@ -47,7 +47,7 @@ struct TutorialTests {
         func run() async throws { try await gracefulShutdown() }
     }
 
-    @Test("A registration is there as long as its group runs")
+    @Test("RegistrationService keeps an instance registered while its group runs")
     func group() async throws {
         let server = try await RegistryProcess()
         let client = try RegdnsClient(server.url)
@@ -59,7 +59,7 @@ struct TutorialTests {
         #expect(try await client.instances(of: "web").isEmpty)
     }
 
-    @Test("A question and its answer")
+    @Test("The DNS example builds a query and parses the SRV response")
     func dns() async throws {
         let places = try await Tutorial.places(of: "web.skydns.local") { query in
             let asked = try Message(reading: query)

@@ -4,9 +4,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Batches: all or nothing, one revision, previous values.
+/// Batches are atomic, use one revision and report previous values.
 struct BatchTests {
-    @Test("a batch has one revision and tells what was before")
+    @Test("A batch uses one revision and reports the previous entries")
     func oneRevision() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), "1")
@@ -31,7 +31,7 @@ struct BatchTests {
         #expect(fixture.keys() == ["a", "c"].map { text(fixture.key($0)) })
     }
 
-    @Test("a batch that writes nothing spends no revision")
+    @Test("A batch that writes nothing uses no revision")
     func nothingWritten() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), "1")
@@ -45,7 +45,7 @@ struct BatchTests {
         #expect(fixture.registry.namespaces() == [.default])
     }
 
-    @Test("one failing intent takes the whole batch back", arguments: 0..<200 * SeededRandom.effort)
+    @Test("One failing intent rolls back the whole batch", arguments: 0..<200 * SeededRandom.effort)
     func allOrNothing(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let fixture = try Fixture()
@@ -66,7 +66,7 @@ struct BatchTests {
         #expect(fixture.inconsistency == nil)
     }
 
-    /// A wish at one of a few keys, so that wishes of one batch meet.
+    /// Returns a random intent on one of a few keys, so that intents in a batch collide.
     private func intent(_ fixture: Fixture, _ lease: LeaseID, _ random: inout SeededRandom) -> Intent {
         let key = fixture.key("k\(random.below(6))")
         let requests: [LeaseRequest] = [
@@ -87,7 +87,7 @@ struct BatchTests {
         }
     }
 
-    /// Everything that a reader can see, as text.
+    /// Returns all observable state as text.
     private func state(of fixture: Fixture) -> [String] {
         let registry = fixture.registry
         var lines = registry.range(namespace: .default, lower: [], upper: nil).entries.map { entry in
@@ -109,7 +109,7 @@ struct BatchTests {
     }
 
     @Test(
-        "preconditions refuse the batch and name the intent and the entry",
+        "A failed precondition rejects the batch and reports the intent and the entry",
         arguments: [
             (Precondition.absent, true), (.exists, false), (.value(Array("1".utf8)), false),
             (.value(Array("2".utf8)), true), (.modRevision(1), false), (.modRevision(2), true),
@@ -136,7 +136,7 @@ struct BatchTests {
         #expect(fixture.keys() == [text(key)])
     }
 
-    @Test("a precondition on the value of a registration compares what an etcd client reads")
+    @Test("A value precondition on a registration compares the JSON that etcd clients read")
     func renderedPrecondition() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a")
@@ -147,7 +147,7 @@ struct BatchTests {
         #expect(refusal { try fixture.put(fixture.key("missing"), "x", [.exists]) } != nil)
     }
 
-    @Test("an etcd client that puts back what it read changes nothing")
+    @Test("Writing back the value that an etcd client read changes nothing")
     func putBack() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a", tags: ["x"])
@@ -157,7 +157,7 @@ struct BatchTests {
         #expect(fixture.entry(id: "a")?.storedValue == nil)
     }
 
-    @Test("a key written after its removal in one batch is newer than the removal")
+    @Test("A put after a delete in the same batch has a newer version than the delete")
     func rewrittenInBatch() throws {
         let fixture = try Fixture()
         let key = fixture.key("a")
@@ -172,7 +172,7 @@ struct BatchTests {
         #expect(fixture.registry.counts().tombstones == 0)
     }
 
-    @Test("two puts of a key in one batch are two changes of one revision")
+    @Test("Two puts of a key in one batch are two changes in one revision")
     func samKeyTwice() throws {
         let fixture = try Fixture()
         let key = fixture.key("a")

@@ -2,7 +2,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// Whose entries are that catalogs brought.
+/// The origin and index of entries from discovery sources.
 struct CatalogOriginTests {
     @Test(arguments: [
         ("files@a", "files a"), ("docker@b,a", "docker b a"), ("files@n%2C1%40x", "files n,1@x"),
@@ -24,7 +24,7 @@ struct CatalogOriginTests {
         ])
     }
 
-    @Test("They are found by each who sees them, in all namespaces, and by nobody after they have gone")
+    @Test("Source entries are indexed by each witness across namespaces until they are removed")
     func index() throws {
         let fixture = try Fixture()
         func ids(_ witness: String, _ source: String = "files") -> [String] {
@@ -39,7 +39,7 @@ struct CatalogOriginTests {
         #expect(fixture.registry.entryCount(ownedBy: "a", of: "files") == 3)
         try put(fixture, "2", "files@b")
         #expect(ids("a") == ["1", "5"] && ids("b") == ["2"])
-        // A batch that is refused leaves all as it was.
+        // A rejected batch leaves the index unchanged.
         let key = fixture.layout.primaryKey(service: "s", id: "1")
         #expect(
             refusal {
@@ -49,7 +49,7 @@ struct CatalogOriginTests {
                 ])
             } != nil)
         #expect(ids("a") == ["1", "5"])
-        // Written by an etcd door it is that client's.
+        // After an etcd client overwrites the entry, it no longer belongs to the source.
         let value = #"{"host":"10.0.0.1","service":"s","id":"1","origin":"files@a"}"#
         try fixture.put(key, value)
         #expect(ids("a") == ["5"])

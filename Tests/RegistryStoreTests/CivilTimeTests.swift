@@ -3,7 +3,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// Dates as clients compare or parse them.
+/// Formatting and parsing of the dates in API responses.
 struct CivilTimeTests {
     @Test(arguments: [
         (0, "1970-01-01T00:00:00Z", "Thu, 01 Jan 1970 00:00:00 GMT"),
@@ -24,7 +24,7 @@ struct CivilTimeTests {
     }
 
     @Test(
-        "Times are read with any zone and fraction, as Go writes them",
+        "RFC 3339 times are parsed with any offset and fraction",
         arguments: [
             ("2023-11-14T23:13:52.123456789+01:00", 1_700_000_032_123), ("2023-11-14t22:13:20z", 1_700_000_000_000),
             ("2023-11-14T17:43:20.5-04:30", 1_700_000_000_500), ("0001-01-01T00:00:00Z", -62_135_596_800_000),
@@ -36,7 +36,7 @@ struct CivilTimeTests {
         #expect(CivilTime.unixMilliseconds(rfc3339: text) == milliseconds)
     }
 
-    /// Every day of 400 years, against Foundation.
+    /// Compares every day of a 400-year cycle with Foundation.
     @Test func datesAgreeWithFoundation() throws {
         var calendar = Calendar(identifier: .gregorian)
         calendar.timeZone = try #require(TimeZone(identifier: "UTC"))

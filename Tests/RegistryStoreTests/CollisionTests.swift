@@ -5,7 +5,7 @@ import Testing
 
 /// One test per row of the collision table of ARCHITECTURE.md ("Identity").
 struct CollisionTests {
-    @Test("two keys that differ in letter case are two entries")
+    @Test("Keys that differ only in case are separate entries")
     func letterCase() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("east/Rails"), #"{"host":"10.0.0.1"}"#)
@@ -20,7 +20,7 @@ struct CollisionTests {
         #expect(fixture.entry(fixture.key("east/rails")) === lower)
     }
 
-    @Test("an etcd put over the primary key replaces an HTTP registration and keeps what its JSON keeps")
+    @Test("An etcd put to the primary key replaces a registration and retains the fields in its JSON")
     func etcdOverPrimaryKey() throws {
         let fixture = try Fixture()
         let key = fixture.layout.primaryKey(service: "web", id: "a1")
@@ -44,7 +44,7 @@ struct CollisionTests {
         #expect(plain.identity == InstanceIdentity(service: "web", id: SHA256.hex(key, digits: 16), tags: []))
     }
 
-    @Test("an entry that an etcd door wrote has the start of its key's SHA-256 as its id")
+    @Test("An entry written through etcd gets a prefix of its key's SHA-256 as its ID")
     func derivedID() throws {
         let fixture = try Fixture()
         let key = fixture.key("blue/web/a1")
@@ -61,7 +61,7 @@ struct CollisionTests {
         #expect(fixture.registry.instances(namespace: .default, service: "web").map(\.key) == [key])
     }
 
-    @Test("the same id registered for another service replaces the entry in one change")
+    @Test("Registering an existing ID for another service replaces the entry in one revision")
     func sameIDElsewhere() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a1")
@@ -74,7 +74,7 @@ struct CollisionTests {
         #expect(fixture.entry(id: "a1")?.instance?.service == "shop")
     }
 
-    @Test("the same id for another endpoint replaces the endpoint")
+    @Test("Registering an existing ID with another endpoint replaces the endpoint")
     func sameIDOtherEndpoint() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a1", endpoint: "10.0.0.1:80")
@@ -85,7 +85,7 @@ struct CollisionTests {
         #expect(fixture.registry.counts().instances == 1)
     }
 
-    @Test("one id in two namespaces is two entries")
+    @Test("The same ID in two namespaces gives two entries")
     func namespaces() throws {
         let fixture = try Fixture()
         let other = Namespace("other")
@@ -98,7 +98,7 @@ struct CollisionTests {
         #expect(fixture.registry.namespaces() == [.default])
     }
 
-    @Test("names that map to one label keep their identities apart")
+    @Test("Services that map to the same DNS label remain distinct")
     func mappedNamesMeet() throws {
         let fixture = try Fixture()
         try fixture.register("a.b", "1")
@@ -109,7 +109,7 @@ struct CollisionTests {
         #expect(fixture.entry(id: "1")?.key != fixture.entry(id: "2")?.key)
     }
 
-    @Test("a service that becomes opaque, and back, is one change each")
+    @Test("Overwriting a service with an opaque value, or the reverse, is a single change")
     func becomesOpaque() throws {
         let fixture = try Fixture()
         let key = fixture.key("web/a1")
@@ -128,7 +128,7 @@ struct CollisionTests {
         #expect(fixture.registry.counts().skippedValuesTotal == 1)
     }
 
-    @Test("an etcd value with service and id is that instance, until a later one names the id")
+    @Test("An etcd value holds the ID that it claims until a later value claims it")
     func etcdClaimsID() throws {
         let fixture = try Fixture()
         let first = fixture.key("web/one")
@@ -141,11 +141,11 @@ struct CollisionTests {
         #expect(fixture.entry(id: SHA256.hex(first, digits: 16)) === loser)
         #expect(fixture.registry.instances(namespace: .default, service: "web").count == 2)
 
-        // An HTTP registration of the id replaces whoever holds it.
+        // An HTTP registration of the ID replaces its current holder.
         let receipt = try fixture.register("shop", "x")
         #expect(receipt.changes.map { text($0.key) }.contains(text(second)))
         #expect(fixture.entry(id: "x")?.instance?.service == "shop")
-        // Who is left has it when that goes.
+        // When that is deleted, the remaining claimant gets the ID.
         let gone = try fixture.delete(try #require(fixture.entry(id: "x")).key)
         #expect(gone.changes.count == 1)
         #expect(fixture.entry(id: "x")?.key == first)
@@ -153,7 +153,7 @@ struct CollisionTests {
         #expect(fixture.registry.inconsistency == nil)
     }
 
-    @Test("no registration can take the id that an etcd key got from its name")
+    @Test("A registration cannot take an ID derived from an etcd key")
     func derivedIDIsNotGivenUp() throws {
         let fixture = try Fixture()
         let key = fixture.key("web/one")
@@ -167,7 +167,7 @@ struct CollisionTests {
         #expect(fixture.entry(id: id)?.key == key)
     }
 
-    @Test("an id taken on purpose before the key comes leaves the key its long form")
+    @Test("A key whose short ID is already registered gets the long ID")
     func squattedDerivedID() throws {
         let fixture = try Fixture()
         let key = fixture.key("web/one")
@@ -177,12 +177,12 @@ struct CollisionTests {
         #expect(fixture.registry.counts().instances == 2)
         try fixture.put(key, #"{"host":"10.0.0.2"}"#)
         #expect(fixture.entry(key)?.identity?.id == KeyID.long(key))
-        // The long form is nobody's to take.
+        // The long ID cannot be registered.
         guard case .invalid(field: "id", _, _) = refusal({ try fixture.register("shop", KeyID.long(key)) }) else {
             Issue.record("an id that a key may have was registered")
             return
         }
-        // Free again: the key has it at once, and keeps it.
+        // Once the short ID is free, the key gets it immediately and retains it across puts.
         let holder = try #require(fixture.entry(id: SHA256.hex(key, digits: 16)))
         try fixture.registry.apply([.delete(namespace: .default, key: holder.key)])
         #expect(fixture.entry(id: SHA256.hex(key, digits: 16))?.key == key)
@@ -190,7 +190,7 @@ struct CollisionTests {
             try fixture.put(key, #"{"host":"\#(address)"}"#)
             #expect(fixture.entry(id: SHA256.hex(key, digits: 16))?.key == key)
         }
-        // What the value says goes first, and no longer.
+        // An ID in the value takes precedence, but only while the value contains it.
         try fixture.put(key, #"{"host":"10.0.0.5","service":"shop","id":"s1"}"#)
         #expect(fixture.entry(id: "s1")?.key == key && fixture.entry(id: SHA256.hex(key, digits: 16)) == nil)
         try fixture.put(key, #"{"host":"10.0.0.6"}"#)
@@ -199,7 +199,7 @@ struct CollisionTests {
     }
 
     @Test(
-        "keys that are no services are entries that the HTTP dialects never show",
+        "The HTTP APIs never list entries outside the service key space",
         arguments: [
             ("/consul/kv/a", false), ("/skydns/config", false), ("/skydns/arpa/in-addr/10/0/0/1", true),
             ("/skydns/local/skydns/dns/ns/a", true), ("/skydns/local/skydns/dns/stub/x/a", true),
@@ -218,7 +218,7 @@ struct CollisionTests {
         #expect(fixture.registry.skippedValues().isEmpty)
     }
 
-    @Test("a service called dns stays out of SkyDNS's own subtree")
+    @Test("A service named dns stays out of SkyDNS's reserved subtree")
     func serviceCalledDNS() throws {
         let fixture = try Fixture()
         try fixture.register("dns", "ns")

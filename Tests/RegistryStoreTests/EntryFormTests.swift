@@ -2,7 +2,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// An entry keeps in little memory what it was given, and gives it back octet for octet.
+/// An entry's compact storage returns its input byte for byte.
 struct EntryFormTests {
     static let endpoints = [
         "10.0.0.1:80", "255.255.255.255:65535", "0.0.0.0:1", "10.0.0.1", "10.0.0.1:0", "10.0.0.1:080", "10.0.0.1:65536",
@@ -10,7 +10,7 @@ struct EntryFormTests {
         "::ffff:10.0.0.1", "http://10.0.0.1:80/", "web.example:80", "1\u{301}0.0.0.1:80",
     ]
 
-    @Test("endpoints come back as they were", arguments: endpoints)
+    @Test("Endpoints round-trip exactly", arguments: endpoints)
     func endpoint(text: String) throws {
         let instance = InstanceAttributes(service: "web", id: "a", endpointType: "tcp", endpoint: text)
         #expect(Array(instance.endpoint.utf8) == Array(text.utf8))
@@ -37,7 +37,7 @@ struct EntryFormTests {
         },
     ]
 
-    @Test("registrations come back as they were, whatever they say", arguments: hosts.indices)
+    @Test("Registrations round-trip exactly for every combination of fields", arguments: hosts.indices)
     func registration(place: Int) {
         let (host, port) = Self.hosts[place]
         for change in Self.further {
@@ -57,7 +57,7 @@ struct EntryFormTests {
         }
     }
 
-    @Test("an entry that is made like its neighbour is the one that its value makes")
+    @Test("An entry built from its neighbour equals one decoded in full")
     func twins() throws {
         let reader = SharedReader(try Fixture().registry.reader)
         var given: [Registration] = []
@@ -111,7 +111,7 @@ struct EntryFormTests {
         #expect(count > 20)
     }
 
-    @Test("what is no service has neither registration nor instance")
+    @Test("An opaque entry has no registration or instance")
     func opaque() {
         let entry = Self.entry(.opaque, [1, 2])
         #expect(entry.content == .opaque)
@@ -126,7 +126,7 @@ struct EntryFormTests {
             createRevision: 1, modRevision: 1, putCount: 1, registeredAt: 0)
     }
 
-    @Test("leases of an earlier process keep their ids, and those that come later get others")
+    @Test("Restored leases retain their IDs, and new leases get different ones")
     func leasesAfterRestart() throws {
         let first = try Fixture()
         for number in 0..<20 { try first.register("web", "i\(number)", lease: .own(milliseconds: 1000)) }

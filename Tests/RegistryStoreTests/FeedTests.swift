@@ -4,9 +4,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// The change feed, the observers and those who wait.
+/// The change feed, observers and waiters.
 struct FeedTests {
-    @Test("a watch resumes after any revision that is kept and gets whole batches in order")
+    @Test("A watch resumes after any retained revision and gets whole batches in order")
     func resume() throws {
         let fixture = try Fixture()
         for index in 0..<20 {
@@ -27,7 +27,7 @@ struct FeedTests {
         #expect(refusal { _ = try fixture.registry.changes(after: 21) } == .futureRevision(current: 20))
     }
 
-    @Test("what the feed gives is what the writes gave")
+    @Test("The feed returns the same changes as the write receipts")
     func sameChanges() throws {
         let fixture = try Fixture()
         let lease = try fixture.registry.grantLease(id: nil, milliseconds: 1000).id
@@ -49,7 +49,7 @@ struct FeedTests {
         }
     }
 
-    @Test("beyond its bounds the feed forgets whole batches, oldest first")
+    @Test("A full feed evicts whole batches, oldest first")
     func bounds() throws {
         var limits = RegistryLimits()
         limits.feedEvents = 10
@@ -67,7 +67,7 @@ struct FeedTests {
         #expect(refusal { _ = try fixture.registry.changes(after: 6) } == .compacted(oldest: 8))
     }
 
-    @Test("the feed is bounded by bytes too, and a batch longer than it leaves nothing half")
+    @Test("The feed is limited by bytes, and an oversized batch is dropped entirely")
     func bytes() throws {
         var limits = RegistryLimits()
         limits.feedBytes = 50_000
@@ -89,7 +89,7 @@ struct FeedTests {
         #expect(refusal { _ = try fixture.registry.changes(after: 40) } == .compacted(oldest: 42))
     }
 
-    @Test("a feed of no events still counts revisions")
+    @Test("Revisions advance even when the feed's capacity is zero")
     func noFeed() throws {
         var limits = RegistryLimits()
         limits.feedEvents = 0
@@ -100,7 +100,7 @@ struct FeedTests {
         #expect(refusal { _ = try fixture.registry.changes(after: 0) } == .compacted(oldest: 2))
     }
 
-    @Test("compaction on request moves the tail, as etcd's does")
+    @Test("Explicit compaction discards old history, as in etcd")
     func compact() throws {
         let fixture = try Fixture()
         for index in 0..<5 { try fixture.put(fixture.key("a"), "\(index)") }
@@ -113,7 +113,7 @@ struct FeedTests {
 
     // MARK: Observers
 
-    @Test("an observer gets the content first, then every batch once, in order, from many writers")
+    @Test("An observer gets the existing entries, then each concurrent write's batch once and in order")
     func observers() async throws {
         let fixture = try Fixture()
         for index in 0..<50 { try fixture.register("s", "before\(index)") }
@@ -138,7 +138,7 @@ struct FeedTests {
         #expect(fixture.registry.counts().observers == 2)
     }
 
-    @Test("a write returns after its observers have seen it, a refused one shows nothing")
+    @Test("Observers see a write before it returns, and never see a rejected one")
     func synchronous() throws {
         let fixture = try Fixture()
         let observer = RecordingObserver()
@@ -153,7 +153,7 @@ struct FeedTests {
 
     // MARK: Waiting
 
-    @Test("who waits is woken by the next change, or at once when it has happened")
+    @Test("A waiter is resumed by the next change, or immediately if it has already happened")
     func waiting() async throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), "1")
@@ -165,7 +165,7 @@ struct FeedTests {
         #expect(fixture.registry.counts().waiters == 0)
     }
 
-    @Test("no change is missed between looking and waiting")
+    @Test("No change is missed between reading the feed and waiting")
     func noLostWakeUp() async throws {
         let fixture = try Fixture()
         let follower = Task {
@@ -186,7 +186,7 @@ struct FeedTests {
         #expect(try await follower.value == 500)
     }
 
-    @Test("a cancelled task stops waiting, whenever the cancellation comes", arguments: [true, false])
+    @Test("A cancelled task stops waiting, whether it is cancelled before or during the wait", arguments: [true, false])
     func cancellation(isEarly: Bool) async throws {
         let fixture = try Fixture()
         let waiter = Task { try await fixture.registry.waitForChange(after: 0) }
@@ -196,7 +196,7 @@ struct FeedTests {
         #expect(fixture.registry.counts().waiters == 0)
     }
 
-    @Test("too many waiters are refused")
+    @Test("Waiters beyond the limit are rejected")
     func waiterBound() async throws {
         var limits = RegistryLimits()
         limits.maxWaiters = 2

@@ -4,17 +4,17 @@ import Testing
 
 @testable import RegistryStore
 
-/// Under which id an entry is shown follows from the entries that are there: every order of the same operations, and a
-/// restart, end in the same identities.
+/// An entry's instance ID depends only on the current entries, so any order of the same operations, or a restart, gives
+/// the same IDs.
 struct IdentityPropertyTests {
     static let names = ["web/one", "web/two", "blue/web/three", "shop/four"]
 
     static func key(_ name: String) -> [UInt8] { Array("/skydns/local/skydns/\(name)".utf8) }
 
-    /// Ids that are fought for: two plain ones, the short form of each key, and the long form of one.
+    /// The contested IDs: two ordinary ones, each key's short ID, and one long ID.
     static let ids = ["a", "b"] + names.map { KeyID.short(key($0)) } + [KeyID.long(key(names[0]))]
 
-    /// Per key a run of writes and removals, each later than the one before.
+    /// Returns random writes and deletes of the test keys, with random timestamps and origins.
     static func operations(_ random: inout SeededRandom) -> [RemoteOperation] {
         var operations: [RemoteOperation] = []
         for sequence in 1...14 {
@@ -42,13 +42,13 @@ struct IdentityPropertyTests {
         }
     }
 
-    /// Key, version and id of all that is shown.
+    /// Returns the key, version and ID of every entry.
     static func shown(_ core: borrowing StoreCore) -> [String] {
         core.snapshot().changes.compactMap(\.current).map { "\(text($0.key)) \($0.version) \($0.indexedID ?? "-")" }
     }
 
     @Test(
-        "all nodes agree on identities, whatever came first, and so does the next process",
+        "Identities are the same for any operation order and after a restart",
         arguments: 0..<300 * SeededRandom.effort)
     func everyOrder(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
@@ -70,7 +70,7 @@ struct IdentityPropertyTests {
 
             var content = KeptContent()
             content.entries = core.snapshot().changes.compactMap(\.current).map { KeptEntry($0, ownLease: nil) }
-            // In the order of a file the indexes are filled at once, else entry by entry.
+            // Cover both sorted input, as read from a file, and unsorted input.
             if random.below(2) == 0 { content.entries.shuffle(using: &random) }
             var next = try MergeTests.store(origin: 7)
             _ = next.restore(content, isRenamed: false, now: MergeTests.now)
@@ -81,11 +81,11 @@ struct IdentityPropertyTests {
         }
     }
 
-    @Test("service and tags are what the key says, whatever stands beside it", arguments: 0..<50 * SeededRandom.effort)
+    @Test("Service and tags are derived from the key, regardless of neighbouring entries", arguments: 0..<50 * SeededRandom.effort)
     func besideOthers(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         var core = try MergeTests.store()
-        // Paths of one part, of equal parts, with escapes, with empty parts and zero octets, and SkyDNS's own.
+        // Paths with one segment, equal segments, escapes, empty segments, zero bytes, and SkyDNS's reserved prefix.
         let names = [
             "a", "b", "%61", "a/a", "a/b", "a/%61", "a/", "a//b", "a/\0", "b/a", "b/a/a", "b/a/b", "b/a/", "dns/a",
             "dns/b", "%62/a", "%62/b",
@@ -100,7 +100,7 @@ struct IdentityPropertyTests {
         }
     }
 
-    @Test("one of two that claim an id goes before the other comes: the nodes agree all the same")
+    @Test("Nodes agree on an ID even if one claimant is deleted before the other arrives")
     func goneBefore() throws {
         func operation(_ name: String, _ hlc: UInt64, _ kind: OperationKind) -> RemoteOperation {
             RemoteOperation(
@@ -119,7 +119,7 @@ struct IdentityPropertyTests {
         }
     }
 
-    @Test("a batch that is taken back leaves the identities as they were")
+    @Test("A rolled-back batch leaves identities unchanged")
     func takenBack() throws {
         var random = SeededRandom(seed: 5)
         for _ in 0..<200 {
@@ -136,14 +136,14 @@ struct IdentityPropertyTests {
             let after = Self.shown(core)
             var problem = core.checkInvariants()
             #expect(isRefused && after == before && problem == nil)
-            // What was not refused at once ends in what is due.
+            // Without the failing intent, the batch must leave every entry with its expected identity.
             _ = try? core.apply(intents, now: MergeTests.now)
             problem = core.checkInvariants()
             #expect(problem == nil)
         }
     }
 
-    @Test("in a mirror the last put has the id, in whatever order a list gives the keys")
+    @Test("In a mirror the latest put gets the ID, regardless of list order")
     func mirrors() throws {
         let values = Self.names.enumerated().map { place, name in
             MirroredValue(

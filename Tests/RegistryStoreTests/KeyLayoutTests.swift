@@ -4,14 +4,14 @@ import Testing
 
 @testable import RegistryStore
 
-/// Keys, owner names and the names of the HTTP dialects.
+/// The mapping between keys, DNS owner names, and service names and IDs.
 struct KeyLayoutTests {
     static let layout: KeyLayout? = try? KeyLayout(prefix: "skydns", domain: OwnerName("skydns.local"))
 
     private func layout() throws -> KeyLayout { try #require(Self.layout) }
 
     @Test(
-        "primary keys",
+        "Primary keys percent-encode the service and the ID",
         arguments: [
             ("web", "a1", "web/a1"), ("a/b", "x%y", "a%2Fb/x%25y"), ("Ünï", "日", "%C3%9Cn%C3%AF/%E6%97%A5"),
             ("a b", "~:@!$&'()*+,;=-._", "a%20b/~:@!$&'()*+,;=-._"), (".", "..", "%2E/%2E%2E"), ("dns", "x", "%64ns/x"),
@@ -23,7 +23,7 @@ struct KeyLayoutTests {
     }
 
     @Test(
-        "aliases: at the names that the primary key does not have",
+        "Alias keys cover the names that the primary key does not",
         arguments: [
             ("web", "a1", ["east", "v1.2"], ["east/web/a1", "v1-2/web/a1"]), ("web", "a1", [], []),
             ("Web", "a.1", ["East"], ["web/a-1", "east/web/a-1"]), ("a/b", "x", [], ["a-b/x"]),
@@ -35,7 +35,7 @@ struct KeyLayoutTests {
         #expect(keys.map { text($0) } == paths.map { "/skydns/local/skydns/\($0)" })
     }
 
-    @Test("hidden keys have the names of the primary ones and are no names of the domain")
+    @Test("A hidden key has the same identity as the primary key but lies outside the domain")
     func hiddenKey() throws {
         let layout = try layout()
         let key = layout.hiddenKey(service: "a/b", id: "dns")
@@ -46,7 +46,7 @@ struct KeyLayoutTests {
         #expect(!layout.isServiceKey(Array("/skydns/.hidden/local/other/a".utf8)))
     }
 
-    @Test("encoded parts decode to what they were and hold no slash", arguments: 0..<50 * SeededRandom.effort)
+    @Test("Encoded path segments round-trip and contain no slash", arguments: 0..<50 * SeededRandom.effort)
     func roundTrip(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         for _ in 0..<50 {
@@ -67,7 +67,7 @@ struct KeyLayoutTests {
     }
 
     @Test(
-        "what is no escape stands for itself",
+        "Invalid escapes are decoded literally",
         arguments: [
             ("%", "%"), ("%4", "%4"), ("%zz", "%zz"), ("a%2fb%2F", "a/b/"), ("%00", "%00"), ("%ff", "\u{fffd}"),
         ])
@@ -76,7 +76,7 @@ struct KeyLayoutTests {
     }
 
     @Test(
-        "the owner name, leaf first, its labels exactly as in the key",
+        "The owner name lists the key's labels unchanged, leaf first",
         arguments: [
             ("/skydns/local/skydns/east/Rails", ["Rails", "east", "skydns", "local"]),
             ("/skydns/arpa/in-addr/10/0", ["0", "10", "in-addr", "arpa"]), ("/skydns/a%20b", ["a%20b"]),
@@ -91,14 +91,14 @@ struct KeyLayoutTests {
         #expect(try layout().ownerName(ofKey: Array(key.utf8)) == name)
     }
 
-    @Test("labels and names that DNS cannot hold are none")
+    @Test("Keys that exceed DNS label or name limits have no owner name")
     func longNames() throws {
         let part = { (count: Int) in [UInt8](repeating: UInt8(ascii: "a"), count: count) }
         let prefix = Array("/skydns/".utf8)
         let slash = [UInt8(ascii: "/")]
         #expect(try layout().hasOwnerName(prefix + part(63)))
         #expect(try !layout().hasOwnerName(prefix + part(64)))
-        // 63 + 63 + 63 + 61 octets and their lengths and the root: 255.
+        // Labels of 63 + 63 + 63 + 61 bytes, their length bytes and the root add up to 255.
         let long = prefix + part(63) + slash + part(63) + slash + part(63) + slash
         #expect(try !layout().hasOwnerName(long + part(62)))
         let name = try #require(try layout().ownerName(ofKey: long + part(61)))
@@ -106,7 +106,7 @@ struct KeyLayoutTests {
     }
 
     @Test(
-        "identity by the last three labels",
+        "The identity is derived from the last three labels",
         arguments: [
             ("a", ("a", "a", [])), ("web/a", ("web", "a", [])), ("t/web/a", ("web", "a", ["t"])),
             ("t3/t2/t1/web/a", ("web", "a", ["t1", "t2", "t3"])), ("a%20b/x", ("a b", "x", [])),
@@ -120,12 +120,12 @@ struct KeyLayoutTests {
         #expect(identity?.tags == expected?.2)
     }
 
-    @Test("a zero octet in a name shows nothing")
+    @Test("A key with a zero byte has no identity")
     func zeroOctet() throws {
         #expect(try layout().identity(ofKey: Array("/skydns/local/skydns/a\0b/c".utf8)) == nil)
     }
 
-    @Test("below the root of all domains SkyDNS's own keys stay apart")
+    @Test("SkyDNS's reserved keys are excluded even when the domain is the root")
     func rootDomain() {
         let layout = KeyLayout(prefix: "/a/b/", domain: .root)
         #expect(layout.prefix == "a/b")
@@ -139,7 +139,7 @@ struct KeyLayoutTests {
     }
 
     @Test(
-        "names become labels",
+        "Names are converted to DNS labels",
         arguments: [
             ("Web", "web"), ("a.b", "a-b"), ("a__b", "a__b"), ("a..b/c", "a-b-c"), ("a-.-b", "a-b"),
             ("日本", "xn--wgv71a"), ("-x-", "-x-"), ("", ""),
@@ -165,7 +165,7 @@ struct KeyLayoutTests {
     }
 
     @Test(
-        "A key is a service of the tenant whose domain is closest above it",
+        "A key is a service of the tenant that owns its closest enclosing domain",
         arguments: [
             ("local/skydns/t/web/a", "web a t", nil), ("org/example/web/a", "web a", nil),
             ("org/example/in/deep/web/a", "web a", nil), ("org/example/in/web/a", "web a in", nil),
@@ -184,7 +184,7 @@ struct KeyLayoutTests {
         }
     }
 
-    @Test("Registrations of all tenants keep their keys below the first domain, and are shown there")
+    @Test("Registrations of all tenants have service keys below the first domain")
     func registrations() throws {
         let layout = try layout()
         let key = layout.primaryKey(service: "web", id: String(repeating: "long", count: 40))

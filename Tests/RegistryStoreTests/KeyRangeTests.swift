@@ -2,11 +2,11 @@ import RegdnsTestKit
 import RegistryStore
 import Testing
 
-/// Ranges of keys, against the keys that are in them.
+/// Checks `KeyRange` operations against the keys that each range contains.
 struct KeyRangeTests {
-    /// Octets whose order a signed or a text comparison would get wrong, and the least and the greatest.
+    /// The smallest and largest bytes, and two in between. A signed or string comparison would misorder them.
     private static let alphabet: [UInt8] = [0, 0x61, 0x62, 0xff]
-    /// All keys of up to three of them, and the empty one, which no store has.
+    /// All keys of up to three such bytes, including the empty key, which no store has.
     private static let keys: [[UInt8]] = {
         var keys: [[UInt8]] = [[]]
         var last = keys
@@ -26,7 +26,7 @@ struct KeyRangeTests {
             lower: keys[random.below(keys.count)], upper: random.oneIn(5) ? nil : keys[random.below(keys.count)])
     }
 
-    @Test("what is in two ranges, and in one of them alone", arguments: 0..<100 * SeededRandom.effort)
+    @Test("Intersection, difference and union contain the right keys", arguments: 0..<100 * SeededRandom.effort)
     func algebra(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
         let (a, b) = (Self.range(&random), Self.range(&random))
@@ -44,7 +44,7 @@ struct KeyRangeTests {
         if a.isEmpty { #expect(Self.keys.allSatisfy { !a.contains($0) }) }
     }
 
-    @Test("ranges are joined where they touch, not across keys")
+    @Test("Adjacent ranges are joined, and ranges with a gap are not")
     func joined() {
         let a = KeyRange(lower: [1], upper: [2])
         #expect(a.joined(with: KeyRange(lower: [2], upper: [3])) == KeyRange(lower: [1], upper: [3]))
@@ -53,7 +53,7 @@ struct KeyRangeTests {
         #expect(KeyRange(lower: [2, 0], upper: [3]).joined(with: a) == nil)
     }
 
-    @Test("a prefix's range holds what begins so", arguments: keys)
+    @Test("A prefix range contains exactly the keys with that prefix", arguments: keys)
     func prefix(_ prefix: [UInt8]) {
         let range = KeyRange(prefix: prefix)
         for key in Self.keys { #expect(range.contains(key) == key.starts(with: prefix), "\(key)") }
@@ -62,7 +62,7 @@ struct KeyRangeTests {
     }
 
     @Test(
-        "the end of a prefix range",
+        "A prefix range ends at the next prefix",
         arguments: [
             ([0x61], [0x62]), ([0x61, 0x7f], [0x61, 0x80]), ([], nil), ([1, 0xff, 0xff], [2]), ([0xff, 0xff], nil),
         ] as [([UInt8], [UInt8]?)])
@@ -71,7 +71,7 @@ struct KeyRangeTests {
     }
 
     @Test(
-        "which ranges are prefixes, and which are one key",
+        "Prefix and single-key ranges are recognized in etcd requests",
         arguments: [
             ("a", "b", true, false), ("a/", "a0", true, false), ("a", "\0", false, false), ("\0", "\0", true, false),
             ("a", "c", false, false), ("a/", "a1", false, false), ("a", "", false, true), ("a", "a\0", false, true),
@@ -84,7 +84,7 @@ struct KeyRangeTests {
         #expect(KeyRange(key: range.requestKey, end: range.requestEnd) == range)
     }
 
-    @Test("everything is asked for with zero bytes")
+    @Test("The whole key space is requested with zero bytes")
     func everything() {
         #expect(KeyRange.all == KeyRange(prefix: []))
         #expect((KeyRange.all.requestKey, KeyRange.all.requestEnd) == ([0], [0]))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// Deadlines are read by any thread while the writer writes.
+/// Lock-free reads of lease deadlines, concurrent with the writer.
 struct LeaseDeadlinesTests {
     private final class Flag: Sendable {
         private let value = Atomic<Bool>(false)
@@ -12,7 +12,7 @@ struct LeaseDeadlinesTests {
         func set() { value.store(true, ordering: .relaxed) }
     }
 
-    @Test("slots that were never used, or cannot be, read as no lease")
+    @Test("Unused and out-of-range slots read as no lease")
     func unused() {
         let deadlines = LeaseDeadlines(capacity: 5000)
         #expect(deadlines.capacity == 8192)
@@ -25,7 +25,7 @@ struct LeaseDeadlinesTests {
         #expect(deadlines.deadline(8192) == .max)
     }
 
-    @Test("each slot holds its own number, over the borders of chunks")
+    @Test("Each slot holds its own value across chunk boundaries")
     func slots() {
         let deadlines = LeaseDeadlines(capacity: 10_000)
         for slot: UInt32 in [4096, 4095, 0, 9999, 8191] { deadlines.set(slot, Int64(slot) + 1) }
@@ -34,7 +34,7 @@ struct LeaseDeadlinesTests {
     }
 
     @Test(
-        "how long an answer may be cached",
+        "The maximum TTL is decoded from a slot's value",
         arguments: [
             (5000, 1000, 4000), (5000, 5000, 0), (5000, 9000, 0), (.max, 9000, .max), (-1, 0, 0), (-10_001, 0, 5000),
             (-10_002, 0, 5000), (.min, 0, .max / 2),
@@ -45,7 +45,7 @@ struct LeaseDeadlinesTests {
         #expect(deadlines.answerMilliseconds(0, now: now) == expected)
     }
 
-    @Test("lengths elsewhere never look preserved", arguments: [0, 1, 2, 10_001, 10_002, .max - 1, .max] as [Int64])
+    @Test("Another node's lease never reads as preserved, whatever its duration", arguments: [0, 1, 2, 10_001, 10_002, .max - 1, .max] as [Int64])
     func elsewhere(length: Int64) {
         let deadlines = LeaseDeadlines(capacity: 2)
         deadlines.set(0, LeaseDeadlines.elsewhere(lengthMilliseconds: length))
@@ -56,7 +56,7 @@ struct LeaseDeadlinesTests {
         #expect(!deadlines.isPreserved(LeaseDeadlines.none))
     }
 
-    @Test("readers on other threads see old or new numbers, never others")
+    @Test("Concurrent readers see the old or the new value, never a torn one")
     func concurrent() async {
         let deadlines = LeaseDeadlines(capacity: 20_000)
         let flag = Flag()
@@ -78,7 +78,7 @@ struct LeaseDeadlinesTests {
         }
     }
 
-    @Test("a slot is used again as late as possible, and keeps its last deadline until then")
+    @Test("A freed slot retains its deadline and is reused as late as possible")
     func lateReuse() throws {
         let fixture = try Fixture()
         var last: UInt32 = 0

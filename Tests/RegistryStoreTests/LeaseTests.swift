@@ -3,9 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Leases on the virtual clock.
+/// Lease behaviour, using a virtual clock.
 struct LeaseTests {
-    @Test("a lease ends its entry exactly when it runs out, and not before")
+    @Test("An entry expires exactly at its lease's deadline")
     func expiry() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a", lease: .own(milliseconds: 30_000))
@@ -23,7 +23,7 @@ struct LeaseTests {
         #expect(refusal { try fixture.registry.renew(namespace: .default, id: "a") } == .notFound(key: Array("a".utf8)))
     }
 
-    @Test("a renewal restarts the lease, keeps the entry object and publishes nothing")
+    @Test("A renewal restarts the lease without replacing the entry or publishing a change")
     func renewal() throws {
         let fixture = try Fixture()
         let observer = RecordingObserver()
@@ -45,7 +45,7 @@ struct LeaseTests {
         #expect(fixture.registry.expireDue()?.changes.count == 1)
     }
 
-    @Test("an intent renews by key; without a lease that is no error, without an entry it is")
+    @Test("A renew intent succeeds for a key without a lease and fails for a missing key")
     func renewIntent() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), #"{"host":"10.0.0.1"}"#, lease: .own(milliseconds: 1000))
@@ -64,7 +64,7 @@ struct LeaseTests {
     }
 
     @Test(
-        "an equal put is a heartbeat: same version, new local numbers, lease restarted",
+        "An equal put renews the lease and advances the revision, but not the version",
         arguments: [true, false])
     func equalPut(isHTTP: Bool) throws {
         let fixture = try Fixture()
@@ -96,7 +96,7 @@ struct LeaseTests {
         #expect(fixture.registry.expireDue() == nil)
     }
 
-    @Test("another length or kind of lease is a change of content")
+    @Test("Changing the lease's duration or kind is a content change")
     func leaseKinds() throws {
         let fixture = try Fixture()
         let key = fixture.key("x")
@@ -118,7 +118,7 @@ struct LeaseTests {
         #expect(fixture.registry.deadlines.deadline(entry.deadlineSlot) == .max)
     }
 
-    @Test("keep does not restart the lease")
+    @Test("A put with LeaseRequest.keep does not renew the lease")
     func keepDoesNotRenew() throws {
         let fixture = try Fixture()
         let key = fixture.key("x")
@@ -129,7 +129,7 @@ struct LeaseTests {
         #expect(fixture.registry.expireDue()?.changes.count == 1)
     }
 
-    @Test("a shortened lease ends at its new time")
+    @Test("A shortened lease expires at its new deadline")
     func shortened() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a", lease: .own(milliseconds: 600_000))
@@ -140,7 +140,7 @@ struct LeaseTests {
         #expect(fixture.registry.expireDue() != nil)
     }
 
-    @Test("a suspended lease does not run, and starts over when it is resumed")
+    @Test("A suspended lease does not expire, and restarts when it is resumed")
     func suspended() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a", status: "OUT_OF_SERVICE", lease: .suspended(milliseconds: 1000))
@@ -163,7 +163,7 @@ struct LeaseTests {
         #expect(fixture.registry.expireDue()?.changes.count == 1)
     }
 
-    @Test("a granted lease ends all its keys in key order under one revision")
+    @Test("An expired granted lease removes all its keys in key order in one revision")
     func sharedExpiry() throws {
         let fixture = try Fixture()
         let lease = try fixture.registry.grantLease(id: LeaseID(42), milliseconds: 5000)
@@ -182,7 +182,7 @@ struct LeaseTests {
         #expect(fixture.registry.lease(lease.id) == nil)
     }
 
-    @Test("revoke deletes in key order under one revision")
+    @Test("Revoking a lease deletes its keys in key order in one revision")
     func revoke() throws {
         let fixture = try Fixture()
         let lease = try fixture.registry.grantLease(id: nil, milliseconds: 5000)
@@ -199,7 +199,7 @@ struct LeaseTests {
         #expect(fixture.registry.counts().entries == 0)
     }
 
-    @Test("a lease without keys ends silently; its id can be granted again")
+    @Test("A lease without keys expires without a revision, and its ID can be granted again")
     func regrant() throws {
         let fixture = try Fixture()
         let id = LeaseID(7)
@@ -216,7 +216,7 @@ struct LeaseTests {
         #expect(fixture.registry.leaseInfo(of: try #require(fixture.entry(fixture.key("a"))))?.home == "node-1")
     }
 
-    @Test("a put moves a key from lease to lease and off it")
+    @Test("A put moves a key between leases or detaches it")
     func moves() throws {
         let fixture = try Fixture()
         let first = try fixture.registry.grantLease(id: LeaseID(1), milliseconds: 1000).id
@@ -234,7 +234,7 @@ struct LeaseTests {
         #expect(refusal { try fixture.put(key, "v", lease: .shared(second)) } == .unknownLease(second))
     }
 
-    @Test("the lease of one entry can be looked up, kept alive and revoked, but not shared")
+    @Test("A single-entry lease can be looked up, renewed and revoked, but not shared")
     func ownLeaseByID() throws {
         let fixture = try Fixture()
         let key = fixture.key("a")
@@ -251,7 +251,7 @@ struct LeaseTests {
         #expect(fixture.registry.lease(lease) == nil)
     }
 
-    @Test("an id of a lease that is gone never means another one")
+    @Test("Generated lease IDs are never reused")
     func noIDReuse() throws {
         let fixture = try Fixture()
         var seen: Set<LeaseID> = []
@@ -265,7 +265,7 @@ struct LeaseTests {
         }
     }
 
-    @Test("any renewal before the sweep keeps an entry whose time was over")
+    @Test("A late renewal saves an entry if it arrives before the expiry pass")
     func lateRenewal() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a", lease: .own(milliseconds: 1000))
@@ -274,7 +274,7 @@ struct LeaseTests {
         #expect(fixture.registry.expireDue() == nil)
     }
 
-    @Test("many leases at once: none ends early, none late")
+    @Test("With many leases, none expires early or late")
     func massExpiry() throws {
         let fixture = try Fixture()
         var random = SeededRandom.fromEnvironment()
@@ -286,7 +286,7 @@ struct LeaseTests {
             if index % 10 == 0 { fixture.clock.advance(milliseconds: 1) }
         }
         while !deadlines.isEmpty {
-            // Small steps, steps over a bucket, and now and then one over the whole wheel.
+            // Mix small steps, steps across a bucket and steps across the whole wheel.
             fixture.clock.advance(milliseconds: Int64([1, 63, 64, 5000, 300_000][random.below(5)]))
             for change in fixture.registry.expireDue()?.changes ?? [] {
                 let id = try #require(change.previous?.instance?.id)
@@ -299,7 +299,7 @@ struct LeaseTests {
         }
     }
 
-    @Test("one call ends a bounded number of leases; the next goes on")
+    @Test("One call expires a limited number of leases, and the next call continues")
     func boundedSweep() throws {
         var limits = RegistryLimits()
         limits.expiriesPerCall = 10
@@ -309,7 +309,7 @@ struct LeaseTests {
         #expect((0..<4).map { _ in fixture.registry.expireDue()?.changes.count } == [10, 10, 5, nil])
     }
 
-    @Test("the wheel comes to an end with many leases that are longer than it, also when a tick is left out")
+    @Test("Advancing the wheel terminates with many leases beyond its span, even if a tick is skipped")
     func longLeases() {
         var wheel = LeaseWheel()
         let (hour, round) = (Int64(3_600_000), Int64(64 * 4096))

@@ -4,14 +4,14 @@ import Testing
 
 @testable import RegistryStore
 
-/// Every bound refuses with its name, the value and the bound, and leaves the store as it was.
+/// Each limit rejects a write with its name, the value and the maximum, and leaves the store unchanged.
 struct LimitTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let name: String
         let limits: @Sendable (inout RegistryLimits) -> Void
-        /// Fills the store up to the bound.
+        /// Fills the store up to the limit.
         let fill: @Sendable (Fixture) throws -> Void
-        /// Goes one beyond.
+        /// Makes one write that exceeds the limit.
         let exceed: @Sendable (Fixture) throws -> Void
 
         var testDescription: String { name }
@@ -104,7 +104,7 @@ struct LimitTests {
         },
     ]
 
-    @Test("a bound refuses", arguments: cases)
+    @Test("A write that exceeds a limit is rejected", arguments: cases)
     func refuses(case: Case) throws {
         var limits = RegistryLimits()
         `case`.limits(&limits)
@@ -121,7 +121,7 @@ struct LimitTests {
         #expect(fixture.inconsistency == nil)
     }
 
-    @Test("room comes back when something goes")
+    @Test("Deletes and expiries free capacity")
     func roomComesBack() throws {
         var limits = RegistryLimits()
         limits.maxEntries = 1
@@ -143,7 +143,7 @@ struct LimitTests {
     }
 
     @Test(
-        "a registration must be one",
+        "A registration with an invalid service or ID is rejected",
         arguments: [
             ("", "id", "service"), ("service", "", "id"), ("a\0b", "id", "service"),
         ])
@@ -155,7 +155,7 @@ struct LimitTests {
         }
     }
 
-    @Test("an empty key, a negative lease, the lease id 0 and a namespace with a zero octet are refused")
+    @Test("An empty key, a negative lease, lease ID 0 and a namespace with a zero byte are rejected")
     func invalidOthers() throws {
         let fixture = try Fixture()
         let errors = [
@@ -172,7 +172,7 @@ struct LimitTests {
         }
     }
 
-    @Test("an etcd value with too many tags is a plain SkyDNS value")
+    @Test("An etcd value with too many tags is treated as a plain SkyDNS value")
     func tooManyTags() throws {
         var limits = RegistryLimits()
         limits.maxTags = 1
@@ -182,7 +182,7 @@ struct LimitTests {
         #expect(fixture.entry(id: "a") == nil)
     }
 
-    @Test("skipped values are told once, listed up to the bound, and counted beyond it")
+    @Test("Skipped values are reported once, listed up to the limit, and counted beyond it")
     func skippedValues() throws {
         let told = Mutex<[SkippedValue]>([])
         var limits = RegistryLimits()
@@ -206,7 +206,7 @@ struct LimitTests {
     }
 
     @Test(
-        "what is skipped and what is only opaque",
+        "Only unusable values under service keys are reported as skipped",
         arguments: [
             ("/skydns/local/skydns/a", "{}", true), ("/skydns/local/skydns/a", #"{"text":"x"}"#, false),
             ("/skydns/local/skydns/a", #"{"service":"s"}"#, false), ("/skydns/local/skydns//a", #"{"host":"h"}"#, true),

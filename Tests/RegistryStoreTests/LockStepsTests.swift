@@ -3,9 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// What others wait for: the steps done under one hold of the store's lock.
+/// Limits on the work done during one hold of the store's lock.
 struct LockStepsTests {
-    /// What the documentation promises of every request but deletions of more keys.
+    /// The documented maximum number of steps, for every request except deletes of more keys than this.
     private static let bound = 10_000
     private static let keys = 12_000
 
@@ -114,7 +114,7 @@ struct LockStepsTests {
         },
     ]
 
-    @Test("No request makes others wait for more steps than is promised", arguments: cases)
+    @Test("No request exceeds the documented number of steps per lock hold", arguments: cases)
     func bounded(test: Case) async throws {
         let fixture = try Fixture()
         for start in stride(from: 0, to: Self.keys, by: 1000) {
@@ -131,7 +131,7 @@ struct LockStepsTests {
         #expect(fixture.inconsistency == nil)
     }
 
-    @Test("A transaction of more steps or writes than others should wait for is refused by name")
+    @Test("A transaction with too many steps or writes is rejected with the limit's name")
     func refusals() throws {
         let registry = try Fixture().registry
         let limits = registry.limits

@@ -4,8 +4,8 @@ import Testing
 
 @testable import RegistryStore
 
-/// Conditions over more keys than are looked at while others wait: what changes between the look and the transaction
-/// counts all the same.
+/// Conditions over many keys are evaluated outside the lock, but must still reflect writes made before the transaction
+/// runs.
 struct LongConditionTests {
     private static let keys = 2_000
 
@@ -15,7 +15,8 @@ struct LongConditionTests {
         .put(namespace: .default, key: key(number), value: .bytes(Array(value.utf8)), lease: .permanent)
     }
 
-    /// That no value is `bad`. `onLook` is called before the answer to many keys at once: the look from outside.
+    /// Returns a condition that no value is `bad`. It calls `onLook` when given a page of entries, which only happens
+    /// outside the lock.
     private static func noneIsBad(_ onLook: @escaping @Sendable () -> Void) -> StepCondition {
         StepCondition(namespace: .default, lower: Array("k".utf8), upper: Array("l".utf8)) { entries in
             if entries.count > 1 { onLook() }
@@ -26,7 +27,7 @@ struct LongConditionTests {
     struct Case: Sendable, CustomTestStringConvertible {
         let testDescription: String
         let before: [Intent]
-        /// Done by others while the condition is looked at.
+        /// Concurrent writes made while the condition is being evaluated.
         let meanwhile: [Intent]
         let holds: Bool
     }
@@ -54,7 +55,7 @@ struct LongConditionTests {
             ], holds: true),
     ]
 
-    @Test("A condition holds if it does when the transaction happens", arguments: cases)
+    @Test("A condition reflects the state at the time that the transaction runs", arguments: cases)
     func meanwhile(test: Case) throws {
         let registry = try Fixture().registry
         try registry.apply((0..<Self.keys).map { Self.put($0, "good") })
@@ -71,10 +72,10 @@ struct LongConditionTests {
         #expect(holds == test.holds)
     }
 
-    @Test("A key that goes between the look and the transaction is absent for its condition")
+    @Test("A key deleted after its condition was evaluated counts as absent")
     func gone() throws {
         let registry = try Fixture().registry
-        // More bytes than are looked at while others wait, so that all conditions are looked at from outside.
+        // Exceed the byte budget for evaluation under the lock, so that all conditions are evaluated outside it.
         let long = Array("k".utf8) + [UInt8](repeating: 0x20, count: 1_000_000)
         try registry.apply(
             (0..<6).map { .put(namespace: .default, key: Self.key($0), value: .bytes(long), lease: .permanent) })
@@ -82,7 +83,7 @@ struct LongConditionTests {
         let once = Once()
         let longOnes = StepCondition(namespace: .default, lower: Array("k".utf8), upper: Array("l".utf8)) { _ in true }
         let isThere = StepCondition(namespace: .default, lower: [1], upper: [1, 0]) { entries in
-            // Asked outside first, or the key would not have been looked at yet.
+            // The first call happens outside the lock, so it can delete the key concurrently.
             if !entries.isEmpty, once.take() { _ = try? registry.apply([.delete(namespace: .default, key: [1])]) }
             return !entries.isEmpty
         }
@@ -95,12 +96,12 @@ struct LongConditionTests {
         }
     }
 
-    @Test("A condition whose keys change at every look is given up, and nothing happens")
+    @Test("A transaction fails without writing if its condition is invalidated on every attempt")
     func givenUp() throws {
         let registry = try Fixture().registry
         try registry.apply((0..<Self.keys).map { Self.put($0, "good") })
         let condition = Self.noneIsBad {
-            // More changes than are gone through while others wait.
+            // Make more changes than can be revalidated under the lock.
             _ = try? registry.apply((0..<1000).map { Self.put($0, "good") })
         }
         let write = Step.intent(Self.put(0, "written"))
@@ -116,7 +117,7 @@ struct LongConditionTests {
     }
 }
 
-/// True for the first who asks.
+/// Returns true only to the first caller.
 private final class Once: Sendable {
     private let isTaken = Atomic<Bool>(false)
     func take() -> Bool { !isTaken.exchange(true, ordering: .relaxed) }

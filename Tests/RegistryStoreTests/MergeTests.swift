@@ -4,11 +4,11 @@ import Testing
 
 @testable import RegistryStore
 
-/// Last writer wins: the laws over a small universe, exhaustively, and the rules of leases and ids.
+/// Last-writer-wins merging: its algebraic laws, checked exhaustively on a small set, and the rules for leases and IDs.
 struct MergeTests {
     static let kinds: [OperationKind] = [.write, .expiry, .delete]
 
-    /// All versions of three origins and kinds at two times; a dot belongs to one operation.
+    /// All versions for three origins, three kinds and two timestamps, each with a unique dot.
     static let versions: [Version] = (1...2).flatMap { time in
         (1...3).flatMap { origin in
             kinds.map { kind in
@@ -24,7 +24,7 @@ struct MergeTests {
         return MergeRule.wins(b, over: a) ? b : a
     }
 
-    @Test("the rule is commutative, associative and idempotent")
+    @Test("The merge rule is commutative, associative and idempotent")
     func laws() {
         let all = [nil] + Self.versions
         for a in all {
@@ -69,7 +69,7 @@ struct MergeTests {
 
     static let now = Moment(monotonic: 1000, unix: 1_700_000_000_000)
 
-    /// What a store holds, tombstones included, as text.
+    /// Returns a store's entries and tombstones as text.
     static func content(_ core: borrowing StoreCore) -> [String] {
         var lines = core.snapshot().changes.map { change in
             "\(text(change.key)) \(change.version) \(change.current.map { text(StoreCore.value(of: $0)) } ?? "")"
@@ -86,7 +86,7 @@ struct MergeTests {
         return content(core)
     }
 
-    @Test("any two operations: order, repetition and batching make no difference")
+    @Test("Any two operations give one state regardless of order, repetition and batching")
     func pairs() throws {
         for a in Self.operations {
             for b in Self.operations {
@@ -99,7 +99,7 @@ struct MergeTests {
         }
     }
 
-    @Test("any three operations on one key: every order and batching gives one state")
+    @Test("Any three operations on one key give one state regardless of order and batching")
     func triples() throws {
         let ofOneKey = Array(Self.operations.prefix(9))
         for (i, a) in ofOneKey.enumerated() {
@@ -117,7 +117,7 @@ struct MergeTests {
     }
 
     @Test(
-        "random sets of operations, shuffled, repeated and cut into batches at random",
+        "Random operations give one state when shuffled, repeated and batched at random",
         arguments: 0..<50 * SeededRandom.effort)
     func shuffles(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
@@ -142,7 +142,7 @@ struct MergeTests {
 
     // MARK: Rules
 
-    @Test("a local write over a remote one wins, however far its clock is ahead")
+    @Test("A local write beats the remote write that it replaces, however far ahead that clock is")
     func localAfterRemote() throws {
         var core = try Self.store()
         let future = Version(hlc: .max - 1, kind: .write, origin: 1, sequence: 1)
@@ -153,14 +153,14 @@ struct MergeTests {
         #expect(version > future)
         let other = Intent.put(namespace: .default, key: [1], value: .bytes([1]), lease: .permanent)
         _ = try core.apply([other], now: Self.now)
-        // At the end of time nothing is greater, and nothing traps.
+        // At the maximum timestamp the clock saturates instead of trapping.
         _ = core.merge([Self.operation("b", Version(hlc: .max, kind: .write, origin: 1, sequence: 2))], now: Self.now)
         let last = Intent.delete(namespace: .default, key: Self.operation("b", future).key)
         let end = try core.apply([last], now: Self.now).receipt.changes[0].version.hlc
         #expect(end == .max)
     }
 
-    @Test("a remote time far ahead moves this clock by ten seconds at most")
+    @Test("A remote timestamp far in the future advances the clock by at most ten seconds")
     func clockLead() throws {
         var core = try Self.store()
         let ahead = UInt64(Self.now.unix + 3_600_000) << 16
@@ -179,7 +179,7 @@ struct MergeTests {
         return operation
     }
 
-    @Test("a lease counted elsewhere never ends here, and bounds answers by half its length")
+    @Test("Another node's lease never expires here and limits the TTL to half its duration")
     func foreignLease() throws {
         var core = try Self.store()
         let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
@@ -191,7 +191,7 @@ struct MergeTests {
         let later = Moment(monotonic: 1_000_000, unix: Self.now.unix + 999_000)
         let early = core.takeDue(now: later, limit: 10).slots
         #expect(early.isEmpty)
-        // A heartbeat that lands here makes this node the home: a write, and from now on it counts.
+        // Without forwarding, a heartbeat makes this node take ownership, which is a write.
         let id = try #require(entry.indexedID)
         let renewal = try core.renew(.default, id: id, now: later)
         let outcome = try #require(renewal)
@@ -204,7 +204,7 @@ struct MergeTests {
         #expect(problem == nil)
     }
 
-    @Test("a lease whose home has this node's name is counted here")
+    @Test("A replicated lease that names this node as owner expires here")
     func ownLeaseComesBack() throws {
         var core = try Self.store()
         let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
@@ -217,7 +217,7 @@ struct MergeTests {
         #expect(change.version.hlc == version.hlc, "it ends that very write and nothing newer")
     }
 
-    @Test("an expiry and its home's answer in one batch leave the entry with its lease")
+    @Test("An expiry and the owner's rewrite in one batch leave the entry with its lease")
     func expiryAndAnswer() throws {
         var core = try Self.store()
         let first = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
@@ -234,7 +234,7 @@ struct MergeTests {
         #expect(problem == nil)
     }
 
-    @Test("an expiry beats the write it expires and nothing newer")
+    @Test("An expiry beats the write that it expires and nothing newer")
     func expiryIsBound() throws {
         let first = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
         let expiry = Version(hlc: 5 << 16, kind: .expiry, origin: 2, sequence: 1)
@@ -247,7 +247,7 @@ struct MergeTests {
         }
     }
 
-    @Test("who counts a lease that runs answers its expiry with a new write; a delete is obeyed")
+    @Test("The owner of a running lease overrides a remote expiry with a rewrite, but accepts a delete")
     func reassert() throws {
         for kind in [OperationKind.expiry, .delete] {
             var core = try Self.store()
@@ -271,7 +271,7 @@ struct MergeTests {
             #expect(outcome.receipt.changes.map(\.kind) == [.write])
             #expect(outcome.receipt.changes[0].version > expiry.version)
             #expect(core.leases.count == 1)
-            // Once its time is over here too, the expiry holds.
+            // Once the lease has also expired here, the expiry applies.
             expiry.version.hlc = outcome.receipt.changes[0].version.hlc
             expiry.version.sequence = 2
             let late = Moment(monotonic: 2000, unix: Self.now.unix + 1000)
@@ -280,7 +280,7 @@ struct MergeTests {
         }
     }
 
-    @Test("a node that has passed on a heartbeat answers the expiry by others, and counts from that heartbeat")
+    @Test("A node that forwarded a heartbeat overrides a remote expiry and owns the lease from that heartbeat")
     func reassertForwarded() throws {
         for (kind, pause) in [(OperationKind.expiry, 4000), (.expiry, 10_000), (.delete, 4000)] {
             var core = try Self.store()
@@ -305,7 +305,7 @@ struct MergeTests {
         }
     }
 
-    @Test("a granted lease ends with its last key where others expire a later write of it; a delete leaves it")
+    @Test("A granted lease ends when a remote expiry removes its last key, but not when a delete does")
     func grantedLeaseWithoutKeys() throws {
         for kind in [OperationKind.expiry, .delete] {
             var core = try Self.store()
@@ -332,7 +332,7 @@ struct MergeTests {
         }
     }
 
-    @Test("a lease that this process gave time after a pause is not held against its expiry, until it is renewed")
+    @Test("A lease extended after a pause overrides a remote expiry only once it has been renewed")
     func givenTime() throws {
         for isRenewed in [false, true] {
             var core = try Self.store()
@@ -355,7 +355,7 @@ struct MergeTests {
         }
     }
 
-    @Test("what is only written again loses to what somebody wrote meanwhile, and to the end of that")
+    @Test("An internal rewrite loses to a concurrent client write and to that write's expiry")
     func rewritten() throws {
         var core = try Self.store()
         let key = core.layout.primaryKey(service: "s", id: "i")
@@ -369,17 +369,17 @@ struct MergeTests {
         var operation = RemoteOperation(
             namespace: .default, key: key, version: Version(hlc: first.hlc, kind: .expiry, origin: 1, sequence: 1),
             value: nil)
-        // The lease runs here: written again, though no later than it was.
+        // The lease is running here, so the entry is rewritten with the same millisecond timestamp.
         let again = core.merge([operation], now: later).receipt.changes[0].version
         #expect(again.kind == .write && again > operation.version && again.isOfSameWrite(as: first))
-        // Another node wrote before that was written again, and ended what it wrote. This node never saw the write.
+        // Another node wrote the key before that rewrite and then expired it. This node never saw that write.
         operation.version = Version(
             hlc: UInt64(later.unix - 1000) << 16, kind: .expiry, origin: 1, sequence: 2)
         #expect(core.merge([operation], now: later).receipt.changes.map(\.kind) == [.expiry])
         #expect(core.leases.count == 0)
     }
 
-    @Test("one id written at two keys: the greater version keeps it on every node")
+    @Test("If two keys claim one ID, the greater version gets it on every node")
     func idConflict() throws {
         let operations = (1...2).map { number in
             let instance = InstanceAttributes(service: "s\(number)", id: "x", endpointType: "tcp", endpoint: "e")
@@ -402,7 +402,7 @@ struct MergeTests {
         }
     }
 
-    @Test("malformed operations change nothing")
+    @Test("Malformed operations change nothing")
     func malformed() throws {
         var core = try Self.store()
         let version = Version(hlc: 5 << 16, kind: .write, origin: 1, sequence: 1)
@@ -423,7 +423,7 @@ struct MergeTests {
 
     // MARK: Context
 
-    @Test("the context remembers exactly what was put in", arguments: 0..<20 * SeededRandom.effort)
+    @Test("The causal context contains exactly the inserted dots", arguments: 0..<20 * SeededRandom.effort)
     func context(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
         var context = CausalContext(limits: RegistryLimits())
@@ -443,7 +443,7 @@ struct MergeTests {
         if oracle.filter({ $0[0] == 0 }).count == 120 { #expect(context.origins[0]?.gaps.isEmpty == true) }
     }
 
-    @Test("the context is bounded and takes the greatest numbers")
+    @Test("The causal context is limited in size and handles the maximum sequence number")
     func contextBounds() {
         var limits = RegistryLimits()
         limits.maxOrigins = 2

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// The registry as the copy of an external store.
+/// The registry as a mirror of an external store.
 struct MirrorTests {
     private let clock = VirtualClock()
     private let layout: KeyLayout
@@ -33,7 +33,7 @@ struct MirrorTests {
         }
     }
 
-    @Test("entries carry the other store's numbers, and batches its revisions")
+    @Test("Entries and batches carry the external store's revisions")
     func numbers() throws {
         let registry = make()
         registry.mirror([put("a", #"{"host":"10.0.0.1"}"#, at: 40, version: 3)], revision: 41, restarts: true)
@@ -44,13 +44,13 @@ struct MirrorTests {
         #expect(registry.revision == 50)
         #expect(try registry.changes(after: 41).map(\.revision) == [50])
         #expect(throws: RegistryError.compacted(oldest: 42)) { _ = try registry.changes(after: 40) }
-        // A repair of the same revision is a batch of its own.
+        // A repair at the same revision gets a revision of its own.
         let repair = registry.mirror([put("b", "x", at: 45)], revision: 50)
         #expect(repair.receipt.revision == 51)
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("a cluster that gives absurd revisions stops nothing", arguments: [Int64.max, .max - 1, .min, -1])
+    @Test("Absurd revisions from the external store do not break the mirror", arguments: [Int64.max, .max - 1, .min, -1])
     func absurdRevisions(revision: Int64) throws {
         let registry = make()
         registry.mirror([put("a", "1", at: 1)], revision: 1, restarts: true)
@@ -68,12 +68,12 @@ struct MirrorTests {
         try? registry.compact(through: registry.revision)
         #expect(registry.entry(namespace: .default, key: key("a")) == nil)
         #expect(registry.inconsistency == nil)
-        // The next list of a cluster that is one brings its numbers.
+        // The next relist from a healthy store restores sane revisions.
         registry.mirror([put("a", "1", at: 7)], revision: 7, restarts: true)
         #expect(registry.revision == 7)
     }
 
-    @Test("another history: the revision goes back and those who wait are woken")
+    @Test("A history restart can lower the revision, and resumes all waiters")
     func restart() async throws {
         let registry = make()
         registry.mirror([put("a", "1", at: 90)], revision: 100, restarts: true)
@@ -93,7 +93,7 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("leases bound answers as far as they are known, never end here, and go with their last key")
+    @Test("Mirrored leases limit TTLs, never expire locally and are released with their last key")
     func leases() throws {
         let registry = make()
         let first = registry.mirror(
@@ -123,7 +123,7 @@ struct MirrorTests {
     }
 
     @Test(
-        "keys that go together when their lease was to end have expired",
+        "Keys deleted together at their lease's deadline count as expired",
         arguments: [
             (at: Int64(9_000), keys: ["a", "b"], isExpiry: false), (10_000, ["a", "b"], true),
             (10_900, ["a", "b"], true), (10_000, ["a"], false), (14_000, ["a", "b"], false),
@@ -145,7 +145,7 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("two namespaces change in one batch, in the order that is told")
+    @Test("Changes to two namespaces form one batch in the given order")
     func namespaces() throws {
         let registry = make()
         let observer = RecordingObserver()
@@ -162,7 +162,7 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("what a dialect registered is in the copy what it is in a store of our own")
+    @Test("A mirrored HTTP registration is stored as it would be in the built-in store")
     func registrations() throws {
         let registration = Registration(
             host: ServiceHost(text: "10.0.0.1"), port: 80,
@@ -176,7 +176,7 @@ struct MirrorTests {
         let own = try #require(registry.entry(namespace: .default, key: key("web/i-1")))
         #expect(own.storedValue == nil)
         #expect(registry.value(of: own) == Array(value.utf8))
-        // The id belongs to the key that was put last, in whatever order they come.
+        // The key that was put last gets the ID, regardless of arrival order.
         #expect(registry.entry(namespace: .default, id: "i-1")?.key == key("else/i-2"))
         let other = make()
         other.mirror(
@@ -186,7 +186,7 @@ struct MirrorTests {
         #expect(other.inconsistency == nil)
     }
 
-    @Test("no room: the key is counted and not served, neither new nor old")
+    @Test("A put over a limit is counted, and neither its new nor its old value is served")
     func noRoom() throws {
         var limits = RegistryLimits()
         limits.maxEntries = 2
@@ -204,7 +204,7 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("every other write is refused, and plans change nothing")
+    @Test("A mirror rejects direct writes, and planning changes nothing")
     func plans() throws {
         let registry = make()
         registry.mirror(
@@ -232,7 +232,7 @@ struct MirrorTests {
         #expect(registry.inconsistency == nil)
     }
 
-    @Test("random batches, plans and time leave the copy consistent", arguments: 0..<10 * SeededRandom.effort)
+    @Test("Random batches, plans and clock advances leave the mirror consistent", arguments: 0..<10 * SeededRandom.effort)
     func soak(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
         var limits = RegistryLimits()

@@ -3,11 +3,11 @@ import Testing
 
 @testable import RegistryStore
 
-/// Whose and what kind an entry is, and how that is written.
+/// Namespaces: their tenant, kind and encoding.
 struct NamespaceTests {
     private static let team = Namespace("team")
 
-    @Test("What version 0.1 wrote is what it was")
+    @Test("The encodings of version 0.1 are unchanged")
     func knownTexts() {
         #expect(Namespace.default.text == "default")
         #expect(Self.team.text == "team")
@@ -22,7 +22,7 @@ struct NamespaceTests {
         }
     }
 
-    /// Texts made of the parts that inner forms are made of.
+    /// Returns a random name built from fragments of the internal encodings.
     private static func name(_ random: inout SeededRandom) -> String {
         let parts = [
             "etcd v2 directories", "default", "\u{1}", "\u{1}r", "\u{1}d", "\u{1}s", "\u{1}c", "r", "d", "s", "c",
@@ -33,7 +33,7 @@ struct NamespaceTests {
         return (0..<(1 + random.below(3))).map { _ in parts[random.below(parts.count)] }.joined()
     }
 
-    @Test("No two tenants and kinds have one text, and each text is read as what was written")
+    @Test("Each tenant and kind has a unique encoding that round-trips")
     func roundTrip() {
         var random = SeededRandom(test: "namespace texts")
         var written: [[UInt8]: (tenant: [UInt8], kind: Namespace.Kind)] = [:]
@@ -50,7 +50,7 @@ struct NamespaceTests {
         }
     }
 
-    @Test("What a later version has for a tenant stays that, and shows nothing")
+    @Test("A namespace kind from a later version is preserved and has no instances")
     func laterKind() throws {
         let fixture = try Fixture()
         let later = Namespace(text: "\u{1}?team")
@@ -61,7 +61,7 @@ struct NamespaceTests {
     }
 
     @Test(
-        "Names that nobody can have are refused, for keys and for leases",
+        "Invalid tenant names are rejected for keys and for leases",
         arguments: ["", "a\nb", "a\0", "\u{7f}", String(repeating: "n", count: 1025)])
     func badNames(name: String) throws {
         let fixture = try Fixture()
@@ -78,7 +78,7 @@ struct NamespaceTests {
         #expect(fixture.registry.counts().entries == 0 && fixture.inconsistency == nil)
     }
 
-    @Test("A tenant counts once, whatever it has")
+    @Test("A tenant is counted once, however many kinds of namespace it uses")
     func counted() throws {
         let fixture = try Fixture()
         try fixture.put([1], "v", namespace: Self.team)
@@ -94,7 +94,7 @@ struct NamespaceTests {
 
     // MARK: Leases
 
-    @Test("A lease is there for its own tenant alone")
+    @Test("A lease is visible only to its own tenant")
     func leases() throws {
         let fixture = try Fixture()
         let registry = fixture.registry
@@ -112,7 +112,7 @@ struct NamespaceTests {
                 refusal { try fixture.put([1], "v", lease: .shared(lease), namespace: namespace) }
                     == .unknownLease(lease))
         }
-        // All that a tenant has may hang on its leases.
+        // Entries in any of a tenant's namespaces can be attached to its leases.
         try fixture.put([1], "v", lease: .shared(mine), namespace: Self.team)
         try fixture.put([1], "v", lease: .shared(mine), namespace: Self.team.with(.directories))
         #expect(try registry.keepAlive(mine, in: Self.team).lengthMilliseconds == 5000)
@@ -122,7 +122,7 @@ struct NamespaceTests {
         #expect(registry.leases(in: .default) == [mine, other])
     }
 
-    @Test("The lease of one registration is its tenant's")
+    @Test("A single-entry lease belongs to its entry's tenant")
     func ownLeases() throws {
         let fixture = try Fixture()
         try fixture.register("web", "a", lease: .own(milliseconds: 5000), namespace: Self.team)
@@ -133,7 +133,7 @@ struct NamespaceTests {
         #expect(fixture.registry.leases(includingOwn: true, in: Self.team) == [lease])
     }
 
-    @Test("Another node knows whose a lease is by the keys that it has")
+    @Test("A peer learns a lease's tenant from its replicated keys")
     func leasesOfOthers() throws {
         let (a, b) = (try Fixture(node: "a", origin: 1), try Fixture(node: "b", origin: 2))
         let lease = try a.registry.grantLease(id: LeaseID(5), milliseconds: 60_000, in: Self.team).id
@@ -150,7 +150,7 @@ struct NamespaceTests {
 
     // MARK: Observers
 
-    @Test("An observer of one tenant sees that tenant's batches, until it is let go")
+    @Test("A tenant's observer sees only that tenant's batches until it is removed")
     func observers() throws {
         let fixture = try Fixture()
         try fixture.put([1], "v", namespace: Self.team)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// The ordered tree against a sorted array.
+/// Checks `OrderedTree` against a sorted array.
 struct OrderedTreeTests {
     private final class Item: Sendable {
         let head: String?
@@ -27,7 +27,8 @@ struct OrderedTreeTests {
         }
     }
 
-    /// Shapes of keys: short ones that collide often, long common prefixes, heads and tails, running numbers.
+    /// Returns an item with one of several key shapes: short and often colliding, long common prefix, head and tail,
+    /// hex number, or random bytes.
     private static func item(_ shape: Int, _ random: inout SeededRandom) -> Item {
         switch shape {
         case 0: return Item(nil, (0..<random.below(4)).map { _ in UInt8(random.below(3)) })
@@ -38,7 +39,7 @@ struct OrderedTreeTests {
         }
     }
 
-    @Test("random inserts and removals agree with a sorted array", arguments: 0..<5)
+    @Test("Random inserts and removals agree with a sorted array", arguments: 0..<5)
     func againstArray(shape: Int) throws {
         var random = SeededRandom.fromEnvironment()
         let seed = random.seed
@@ -46,7 +47,7 @@ struct OrderedTreeTests {
         var oracle: [[UInt8]: Item] = [:]
         for step in 0..<6000 {
             let item = Self.item(shape, &random)
-            // Grows first, shrinks in the end.
+            // Mostly insert at first, and mostly remove later.
             if random.below(6000) > step / 2 + 1000 {
                 let replaced = tree.insert(item)
                 #expect(replaced === oracle.updateValue(item, forKey: item.bytes), "seed \(seed)")
@@ -93,7 +94,7 @@ struct OrderedTreeTests {
         #expect(found === oracle[probe], "seed \(seed)")
     }
 
-    @Test("keys in rising order fill their nodes", arguments: [false, true])
+    @Test("Ascending inserts leave nodes nearly full", arguments: [false, true])
     func sequential(isDescending: Bool) {
         var tree = OrderedTree<ItemOrder>()
         for index in 0..<5000 {
@@ -108,7 +109,7 @@ struct OrderedTreeTests {
         if !isDescending { #expect(leaves <= 5000 / 50) }
     }
 
-    @Test("a walk starts at the probe and stops when it is told to")
+    @Test("Iteration starts at the probe and stops on request")
     func walk() {
         var tree = OrderedTree<ItemOrder>()
         for number in stride(from: 0, to: 1000, by: 2) {
@@ -128,7 +129,7 @@ struct OrderedTreeTests {
         }
     }
 
-    @Test("a copy stays as it was while the tree changes, and the other way round", arguments: 0..<5)
+    @Test("A tree and its copies change independently", arguments: 0..<5)
     func copies(shape: Int) {
         var random = SeededRandom.fromEnvironment()
         var tree = OrderedTree<ItemOrder>()
@@ -138,7 +139,7 @@ struct OrderedTreeTests {
             if random.below(3) > 0 { tree.insert(item) } else { tree.remove(item.bytes) }
             if step % 250 == 0 { copies.append((tree, tree.elements.map(\.bytes))) }
             if step % 333 == 0, !copies.isEmpty {
-                // A copy that changes takes nothing from the others.
+                // Changing one copy must not affect the others.
                 let place = random.below(copies.count)
                 copies[place].tree.insert(item)
                 copies[place].bytes = copies[place].tree.elements.map(\.bytes)
@@ -150,7 +151,7 @@ struct OrderedTreeTests {
         }
     }
 
-    @Test("runs of elements come and go as each by itself would", arguments: 0..<5)
+    @Test("Bulk inserts and removals match individual ones", arguments: 0..<5)
     func runs(shape: Int) {
         var random = SeededRandom.fromEnvironment()
         let seed = random.seed
@@ -172,7 +173,7 @@ struct OrderedTreeTests {
             } else {
                 let start = random.below(before.count + 1)
                 let end = random.below(4) == 0 ? before.count : start + random.below(before.count - start + 1)
-                // All of a stretch, or what lies scattered over it.
+                // Remove either a whole range or a random subset of it.
                 let every = 1 + random.below(6)
                 let run = before[start..<end].filter { _ in random.below(every) == 0 }
                 if random.below(3) == 0 {

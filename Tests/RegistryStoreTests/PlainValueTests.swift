@@ -3,7 +3,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// Values that are written plainly are read by a way of their own, which says what the long one says.
+/// The fast parser for simple values must agree with the full parser.
 struct PlainValueTests {
     static let plain = [
         #"{"host":"10.0.0.1"}"#,
@@ -15,7 +15,7 @@ struct PlainValueTests {
         #"{"host":"","text":""}"#,
     ]
 
-    @Test("plain values are read", arguments: plain)
+    @Test("Simple values are parsed by the fast parser", arguments: plain)
     func isRead(text: String) throws {
         let bytes = Array(text.utf8)
         let read = PlainValue.read(bytes)
@@ -23,7 +23,7 @@ struct PlainValueTests {
     }
 
     @Test(
-        "all others are left to who reads any value",
+        "All other values are left to the full parser",
         arguments: [
             "", "null", "{}", "{", #"{"host""#, #"{"host":"10.0.0.1"} x"#, #"{"host":"10.0.0.1",}"#, #"{"Host":"a"}"#,
             #"{"host":"\u0061"}"#, #"{"host":"ä"}"#, #"{"host":null}"#, #"{"host":1}"#, #"{"port":"1"}"#,
@@ -32,7 +32,7 @@ struct PlainValueTests {
         ])
     func isLeft(text: String) { #expect(PlainValue.read(Array(text.utf8)) == nil) }
 
-    @Test("what is read of a changed value is what it says", arguments: 0..<200 * SeededRandom.effort)
+    @Test("The fast parser agrees with the full parser on mutated values", arguments: 0..<200 * SeededRandom.effort)
     func changed(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let octets = Array(#"{}":, 019ehostpr\#u{0}\#n"#.utf8)

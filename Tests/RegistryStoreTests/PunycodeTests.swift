@@ -3,9 +3,9 @@ import Testing
 @testable import RegistryStore
 
 struct PunycodeTests {
-    /// RFC 3492 section 7.1, (A) to (S), letters of ASCII in the case of the text.
+    /// Samples (A) to (S) of RFC 3492 section 7.1, with ASCII letters in their original case.
     @Test(
-        "the samples of the RFC",
+        "The RFC 3492 samples are encoded correctly",
         arguments: [
             ("ليهمابتكلموشعربي؟", "egbpdaj6bu4bxfgehfvwxn"), ("他们为什么不说中文", "ihqwcrb4cv8a8dqg056pqjye"),
             ("他們爲什麽不說中文", "ihqwctvzc91f659drss3x8bo0yb"), ("Pročprostěnemluvíčesky", "Proprostnemluvesky-uyb24dma41a"),
@@ -30,7 +30,7 @@ struct PunycodeTests {
     }
 
     @Test(
-        "letters of other scripts become A-labels",
+        "Names with non-ASCII letters become A-labels",
         arguments: [
             ("東京", "xn--1lqs71d"), ("大阪", "xn--pssu33l"), ("Cafe\u{301} Zürich", "xn--caf-zrich-d4a5s"),
             ("ÉCOLE", "xn--cole-9oa"), ("École", "xn--cole-9oa"), ("-東京-", "xn--1lqs71d"),
@@ -43,7 +43,7 @@ struct PunycodeTests {
         #expect(text(KeyLayout.dnsLabel(original)) == label)
     }
 
-    @Test("a label has at most 63 octets, whatever it is made from", arguments: 0..<200)
+    @Test("A label has at most 63 bytes for any input", arguments: 0..<200)
     func bounds(round: Int) {
         let letters = Array("東京大阪ひとつ屋根の下éüßабвخط-_ .a1🎉")
         let original = String((0..<round).map { letters[($0 &* 7 &+ round) % letters.count] })

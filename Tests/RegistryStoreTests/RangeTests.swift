@@ -3,9 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Ordered ranges and the indexes against a naive store.
+/// Checks range reads and the indexes against a naive store.
 struct RangeTests {
-    @Test("ranges, listings and sums agree with a naive store after any writes")
+    @Test("Ranges, listings and totals agree with a naive store after random writes")
     func againstNaiveStore() throws {
         var random = SeededRandom.fromEnvironment()
         let seed = random.seed
@@ -65,7 +65,7 @@ struct RangeTests {
         #expect(result.revision == registry.revision)
     }
 
-    @Test("services are listed once, in byte order, by namespace, while they have an instance")
+    @Test("Services with instances are listed once, in byte order and per namespace")
     func services() throws {
         let fixture = try Fixture()
         let other = Namespace("other")

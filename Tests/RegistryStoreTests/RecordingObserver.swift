@@ -1,7 +1,7 @@
 import RegistryStore
 import Synchronization
 
-/// Keeps every batch it is told of.
+/// Records every batch that it observes.
 final class RecordingObserver: RegistryObserver {
     private let seen = Mutex<[ChangeBatch]>([])
 

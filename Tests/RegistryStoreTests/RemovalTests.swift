@@ -3,12 +3,12 @@ import Testing
 
 @testable import RegistryStore
 
-/// Many entries that go at once, beside the same ones going one by one.
+/// Compares bulk removal with removing the same entries one by one.
 struct RemovalTests {
     private static let lease = LeaseID(9)
 
-    /// Two stores of the same content: services of several names, some under the id of another key, opaque values, and
-    /// all kinds of leases; with earlier removals among them.
+    /// Returns two identical stores with several services, contested IDs, opaque values, all kinds of leases and
+    /// earlier removals.
     private func twins(seed: UInt64) throws -> [Fixture] {
         try (0..<2).map { _ in
             var random = SeededRandom(seed: seed)
@@ -51,7 +51,7 @@ struct RemovalTests {
         #expect(twins[0].registry.keys(of: Self.lease).count == twins[1].registry.keys(of: Self.lease).count)
     }
 
-    @Test("a range goes as its keys would one by one", arguments: 0..<40 * SeededRandom.effort)
+    @Test("A range delete has the same effect as deleting each key", arguments: 0..<40 * SeededRandom.effort)
     func range(round: Int) throws {
         let seed = UInt64(round)
         let twins = try twins(seed: seed)
@@ -65,14 +65,14 @@ struct RemovalTests {
         let oneByOne = try twins[1].registry.apply(selector + keys.map { Intent.delete(namespace: .default, key: $0) })
         #expect(describe(atOnce.changes) == describe(oneByOne.changes), "seed \(seed)")
         expectEqual(twins, seed)
-        // What comes later finds everything in its place.
+        // Later writes must find the indexes intact.
         for twin in twins {
             for number in 0..<20 { try twin.put(twin.key("s1/k\(number)"), #"{"host":"10.0.0.2"}"#) }
         }
         expectEqual(twins, seed)
     }
 
-    @Test("a range that goes comes back whole when the batch is refused", arguments: 0..<20)
+    @Test("A range delete is fully rolled back when the batch is rejected", arguments: 0..<20)
     func refused(round: Int) throws {
         let twins = try twins(seed: UInt64(round))
         let refused = refusal {
@@ -92,7 +92,7 @@ struct RemovalTests {
         #expect(twins[0].inconsistency == nil)
     }
 
-    @Test("the keys of a lease go with it in their order", arguments: 0..<20)
+    @Test("Revoking a lease has the same effect as deleting its keys in order", arguments: 0..<20)
     func revocation(round: Int) throws {
         let seed = UInt64(round)
         let twins = try twins(seed: seed)

@@ -3,7 +3,7 @@ import Testing
 
 @testable import RegistryStore
 
-@Suite("Revisions: which ones a node gives, and which it goes on from")
+@Suite("Revision sequence")
 struct RevisionRowTests {
     private static let exact: Int64 = 1 << 53
 
@@ -13,7 +13,7 @@ struct RevisionRowTests {
         return fixture
     }
 
-    @Test("Alone, a node begins with the time and rises by one")
+    @Test("A standalone node starts from the clock and increments by one")
     func alone() throws {
         let node = try node(VirtualClock(), mark: 0)
         let first = node.registry.revision
@@ -21,7 +21,7 @@ struct RevisionRowTests {
         for step in 1...3 { #expect(try node.put(node.key("a"), "\(step)").revision == first + Int64(step)) }
         #expect(node.registry.meaning(ofRevision: first) == .known)
         #expect(node.registry.meaning(ofRevision: first + 3) == .known)
-        // As etcd, it lets clients wait for what is to come.
+        // As in etcd, clients may watch from a future revision.
         #expect(
             node.registry.meaning(ofRevision: first + 9) == .future && node.registry.canFollow(fromRevision: first + 9))
         #expect(node.registry.meaning(ofRevision: first - 1) == .unknown)
@@ -29,14 +29,14 @@ struct RevisionRowTests {
     }
 
     @Test(
-        "A client that goes from node to node never waits for a number of another one, and is never stuck",
+        "A client that moves between nodes never waits on another node's revision and can always resume",
         arguments: 0..<10 * SeededRandom.effort)
     func wandering(round: Int) throws {
         var random = SeededRandom(test: "wandering client \(round)")
         let clock = VirtualClock()
         let nodes = try [3, 200, 255].map { try node(clock, mark: $0) }
         var givers: [Int64: Int] = [:]
-        // As confd does, the client keeps the greatest revision that it was ever told, and asks for what follows.
+        // Like confd, the client remembers the highest revision that it has seen and watches from the next one.
         var (greatest, place) = (nodes[0].registry.revision, 0)
         for step in 0..<500 {
             let writer = random.below(nodes.count)
@@ -62,7 +62,7 @@ struct RevisionRowTests {
         }
     }
 
-    @Test("What others gave while a node was away is not its own, even under its mark", arguments: [0, 9] as [UInt8])
+    @Test("Revisions issued by others while a node was down are foreign, even with the same mark", arguments: [0, 9] as [UInt8])
     func away(mark: UInt8) throws {
         let clock = VirtualClock()
         let (node, other) = (try node(clock, mark: 9), try node(clock, mark: 9))
@@ -75,7 +75,7 @@ struct RevisionRowTests {
         #expect(node.registry.canFollow(fromRevision: last + 1))
     }
 
-    @Test("A later change has a greater number, whichever node makes it")
+    @Test("A later change has a higher revision, whichever node makes it")
     func common() throws {
         let clock = VirtualClock()
         let nodes = try [250, 7].map { try node(clock, mark: $0) }
@@ -88,7 +88,7 @@ struct RevisionRowTests {
         }
     }
 
-    @Test("Numbers of the release before are refused with a greater one, and what no node gave is not believed")
+    @Test("The previous release's revisions are rejected with a higher one, and implausible ones are ignored")
     func foreign() throws {
         let clock = VirtualClock()
         let count = clock.registryClock.unixMilliseconds() - 1_577_836_800_000 + 250_000
@@ -108,7 +108,7 @@ struct RevisionRowTests {
         }
     }
 
-    @Test("Clocks that are far off leave room for the numbers", arguments: [Int64.min, -1, 0, 1 << 50, .max])
+    @Test("A badly wrong clock does not exhaust the revision space", arguments: [Int64.min, -1, 0, 1 << 50, .max])
     func clocks(unixMilliseconds: Int64) throws {
         for mark in [0, 1, 255] as [UInt8] {
             let revision = CommonRevisions.next(after: 0, mark: mark, unixMilliseconds: unixMilliseconds)
@@ -119,7 +119,7 @@ struct RevisionRowTests {
         }
     }
 
-    @Test("Who leaves a cluster goes on above its numbers, and who comes into one as well")
+    @Test("Revisions keep increasing when a node joins or leaves a cluster")
     func moves() throws {
         let clock = VirtualClock()
         let node = try node(clock, mark: 0)

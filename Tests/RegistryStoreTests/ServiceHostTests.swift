@@ -3,10 +3,10 @@ import Testing
 
 @testable import RegistryStore
 
-/// Hosts as text, by Go's rules for addresses.
+/// Parsing and formatting of hosts, following Go's rules for addresses.
 struct ServiceHostTests {
     @Test(
-        "addresses, names and nothing",
+        "Addresses and the empty host are parsed and round-trip",
         arguments: [
             ("", .none), ("0.0.0.0", .ipv4(0)), ("255.255.255.255", .ipv4(.max)), ("1.2.3.4", .ipv4(0x0102_0304)),
             ("::ffff:1.2.3.4", .ipv4(0x0102_0304)), ("::FFFF:102:304", .ipv4(0x0102_0304)),
@@ -24,7 +24,7 @@ struct ServiceHostTests {
     }
 
     @Test(
-        "what looks like an address but is none is a name",
+        "Malformed addresses are parsed as names",
         arguments: [
             "1.2.3", "1.2.3.4.5", "01.2.3.4", "1.2.3.256", "1.2.3.4.", "1..2.3", "1.2.3.-4", "127.0.0.257", ":", ":::",
             "1::2::3", "1:2:3:4:5:6:7", "1:2:3:4:5:6:7:8:9", "::1%eth0", "12345::", "g::", "1:2:3:4:5:6:7:1.2.3.4",
@@ -35,7 +35,7 @@ struct ServiceHostTests {
     }
 
     @Test(
-        "addresses are written by RFC 5952",
+        "IPv6 addresses are formatted according to RFC 5952",
         arguments: [
             (0, 0, "::"), (0, 1, "::1"), (1 << 48, 0, "1::"),
             (0x2001_0db8_0000_0000, 0x0001_0000_0000_0001, "2001:db8::1:0:0:1"),
@@ -46,7 +46,7 @@ struct ServiceHostTests {
         #expect(ServiceHost.ipv6(high, low).text == text)
     }
 
-    @Test("any address survives its text")
+    @Test("Random addresses round-trip through text")
     func roundTrip() {
         var random = SeededRandom.fromEnvironment()
         for _ in 0..<2000 {
@@ -59,7 +59,7 @@ struct ServiceHostTests {
         }
     }
 
-    @Test("Ids are the first digits of a key's SHA-256 (FIPS 180-4's example)")
+    @Test("SHA-256 hex prefixes match the FIPS 180-4 example")
     func sha256() {
         let digest = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"
         #expect(SHA256.hex(Array("abc".utf8), digits: 64) == digest)

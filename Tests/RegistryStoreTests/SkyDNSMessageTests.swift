@@ -4,9 +4,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// SkyDNS values as Go's encoding/json reads them into SkyDNS's struct.
+/// SkyDNS values must decode as Go's encoding/json decodes them into SkyDNS's struct.
 struct SkyDNSMessageTests {
-    /// A value and what it means; nil when the whole value is unreadable.
+    /// A value and its expected registration, or nil if decoding must fail.
     struct Case: Sendable, CustomTestStringConvertible {
         let text: String
         let meaning: Registration?
@@ -53,7 +53,7 @@ struct SkyDNSMessageTests {
             Registration(host: .none, port: 80, priority: 5, weight: 7, ttl: 30, targetStrip: 1)),
         Case("{}", Registration(host: .none)),
         Case("null", Registration(host: .none)),
-        // Numbers: no fraction, no exponent, no overflow, no sign for unsigned ones.
+        // Numbers must have no fraction or exponent, must not overflow, and must have no sign if unsigned.
         Case(#"{"port":1.0}"#, nil),
         Case(#"{"port":1e3}"#, nil),
         Case(#"{"port":9223372036854775808}"#, nil),
@@ -68,7 +68,7 @@ struct SkyDNSMessageTests {
         Case(#"{"ttl":"-1"}"#, nil),
         Case(#"{"port":01}"#, nil),
         Case(#"{"port":+1}"#, nil),
-        // Wrong types make all of it unreadable, wherever they stand.
+        // A wrong type in any field invalidates the whole value.
         Case(#"{"host":1}"#, nil),
         Case(#"{"host":["10.0.0.1"]}"#, nil),
         Case(#"{"host":1,"host":"10.0.0.1"}"#, nil),
@@ -76,7 +76,7 @@ struct SkyDNSMessageTests {
         Case(#"{"host":"10.0.0.1","mail":1}"#, nil),
         Case(#"{"host":"10.0.0.1","text":{}}"#, nil),
         Case(#"{"host":"10.0.0.1","GROUP":7}"#, nil),
-        // No JSON object.
+        // Not a valid JSON object.
         Case("", nil),
         Case(" ", nil),
         Case("[]", nil),
@@ -96,13 +96,13 @@ struct SkyDNSMessageTests {
         Case(#"10.0.0.1:80"#, nil),
     ]
 
-    @Test("values mean what SkyDNS takes them for", arguments: cases)
+    @Test("Values are decoded as SkyDNS decodes them", arguments: cases)
     func decoding(case: Case) {
         let meaning = try? SkyDNSMessage.decode(Array(`case`.text.utf8))
         #expect(meaning == `case`.meaning)
     }
 
-    @Test("the further fields make an instance")
+    @Test("The instance fields are decoded into instance attributes")
     func instance() throws {
         let text = #"""
             {"host":"10.0.0.1","port":80,"service":"web","id":"a","tags":["x","y"],"status":"STARTING","type":"http",
@@ -117,7 +117,7 @@ struct SkyDNSMessageTests {
                     extra: Array(#"{"e":1}"#.utf8), origin: "eureka"))
     }
 
-    @Test("what an instance does not say has a default")
+    @Test("Missing instance fields get defaults")
     func instanceDefaults() throws {
         let instance = try #require(
             try SkyDNSMessage.decode(Array(#"{"host":"2001:db8::1","port":80,"service":"web"}"#.utf8)).instance)
@@ -130,7 +130,7 @@ struct SkyDNSMessageTests {
     }
 
     @Test(
-        "a wrong further field makes a plain value, not an unreadable one",
+        "An invalid instance field gives a plain value instead of an error",
         arguments: [
             #""service":5"#, #""service":"""#, #""service":"web","tags":"x""#, #""service":"web","tags":["x",1]"#,
             #""service":"web","status":1"#, #""service":"web","extra":[]"#, #""id":"x","tags":["y"]"#,
@@ -141,7 +141,7 @@ struct SkyDNSMessageTests {
         #expect(value == Self.one)
     }
 
-    @Test("metadata keeps null, and null takes nothing away")
+    @Test("Null metadata is preserved, and null in other fields leaves the default")
     func metadataNull() throws {
         let text = #"{"service":"web","metadata":null,"tags":null,"status":null,"extra":null}"#
         let instance = try #require(try SkyDNSMessage.decode(Array(text.utf8)).instance)
@@ -151,7 +151,7 @@ struct SkyDNSMessageTests {
         #expect(instance.extra == nil)
     }
 
-    @Test("what is written is what SkyDNS writes, its own fields first")
+    @Test("Encoding matches SkyDNS, with its own fields first")
     func encoding() {
         let instance = InstanceAttributes(
             service: "web", id: "a", tags: ["x"], endpointType: "http", endpoint: "10.0.0.1:80", origin: "amalgam8")
@@ -164,7 +164,7 @@ struct SkyDNSMessageTests {
         #expect(text(SkyDNSMessage.encode(Registration(host: .none))) == "{}")
     }
 
-    @Test("written and read again is the same", arguments: 0..<300 * SeededRandom.effort)
+    @Test("Random registrations round-trip", arguments: 0..<300 * SeededRandom.effort)
     func roundTrip(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let registration = Self.registration(&random)
@@ -175,7 +175,7 @@ struct SkyDNSMessageTests {
         #expect(SkyDNSMessage.encode(again) == bytes)
     }
 
-    @Test("any text is decoded or refused", arguments: 0..<20 * SeededRandom.effort)
+    @Test("Random text is decoded or rejected without crashing", arguments: 0..<20 * SeededRandom.effort)
     func anyText(round: Int) {
         var random = SeededRandom(seed: UInt64(round))
         let tokens = [
@@ -184,7 +184,7 @@ struct SkyDNSMessageTests {
         ]
         for _ in 0..<500 {
             let text = (0..<random.below(14)).map { _ in tokens[random.below(tokens.count)] }.joined()
-            // Whatever can be decoded can be written and decoded again.
+            // Anything that decodes must also round-trip.
             guard let message = try? SkyDNSMessage.decode(Array(text.utf8)) else { continue }
             #expect((try? SkyDNSMessage.decode(SkyDNSMessage.encode(message))) == message, "\(text)")
         }

@@ -4,9 +4,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Everything at once, at random: the store must stay consistent, and whoever follows it must see the same.
+/// A random mix of all operations. The store must stay consistent, and an observer must see the same state.
 struct SoakTests {
-    /// Rebuilds the content from the batches it is told of.
+    /// Rebuilds the store's content from the batches that it observes.
     private final class Follower: RegistryObserver {
         struct State {
             var revision: Int64 = -1
@@ -46,7 +46,7 @@ struct SoakTests {
     }
 
     @Test(
-        "random wishes, remote operations and time leave the store consistent", arguments: 0..<20 * SeededRandom.effort)
+        "Random intents, remote operations and clock advances leave the store consistent", arguments: 0..<20 * SeededRandom.effort)
     func soak(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         var limits = RegistryLimits()
@@ -136,7 +136,7 @@ struct SoakTests {
     private func operation(_ fixture: Fixture, _ random: inout SeededRandom) -> RemoteOperation {
         let (namespace, key) = place(fixture, &random)
         let kind = [OperationKind.write, .write, .expiry, .delete][random.below(4)]
-        // Hybrid times around the local ones, so that either side wins now and then.
+        // Use timestamps near the local clock, so that each side sometimes wins.
         let time = UInt64(1_700_001_000_000 + fixture.clock.now - 1_000_000 + Int64(random.below(4000)) - 2000)
         let version = Version(
             hlc: time << 16, kind: kind, origin: UInt64(100 + random.below(3)), sequence: 1 + UInt64(random.below(5000))

@@ -3,9 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Leases after a standstill of the process.
+/// Leases after a process pause.
 struct StandstillTests {
-    @Test("A pause is told once, and only when it is more than a delay")
+    @Test("A pause is reported once, and only above the threshold")
     func watch() {
         var watch = StandstillWatch(pauseMin: 1_000)
         let looks = [0, 50, 1_050, 1_051, 3_000, 3_050].map { watch.look(now: $0) }
@@ -13,7 +13,7 @@ struct StandstillTests {
     }
 
     @Test(
-        "Each lease gets its whole length once more, however it was made",
+        "Both kinds of lease restart with their full duration after a pause",
         arguments: [LeaseRequest.own(milliseconds: 30_000), .shared(LeaseID(7))])
     func extended(lease: LeaseRequest) throws {
         let fixture = try Fixture()
@@ -28,7 +28,7 @@ struct StandstillTests {
         #expect(fixture.registry.expireDue()?.changes.count == 1)
     }
 
-    @Test("What was over by a time is ended, not what is over since")
+    @Test("Expiry at a given time ignores leases that ran out after it")
     func moment() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), "1", lease: .own(milliseconds: 1_000))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// A registry on a virtual clock, with the shorthands that the tests of this target share.
+/// A registry on a virtual clock, with helpers shared by this target's tests.
 struct Fixture {
     let clock: VirtualClock
     let registry: Registry
@@ -23,10 +23,10 @@ struct Fixture {
             onSkippedValue: onSkippedValue)
     }
 
-    /// A key below the domain.
+    /// Returns a key below the test domain.
     func key(_ path: String) -> [UInt8] { Array("/skydns/local/skydns/\(path)".utf8) }
 
-    /// Puts bytes as an etcd door does.
+    /// Puts a raw value, as the etcd APIs do.
     @discardableResult
     func put(
         _ key: [UInt8], _ value: String, lease: LeaseRequest = .permanent, _ preconditions: [Precondition] = [],
@@ -39,7 +39,7 @@ struct Fixture {
         ])
     }
 
-    /// Registers an instance as an HTTP door does.
+    /// Registers an instance, as the HTTP APIs do.
     @discardableResult
     func register(
         _ service: String, _ id: String, endpoint: String = "10.0.0.1:80", tags: [String] = [], status: String = "UP",
@@ -79,7 +79,7 @@ struct Fixture {
         registry.entry(namespace: namespace, id: id)
     }
 
-    /// What is wrong inside the store; nil when nothing is.
+    /// A description of the first violated store invariant, or nil if there is none.
     var inconsistency: String? { registry.inconsistency }
 
     /// All keys of a namespace as text, in order.
@@ -90,7 +90,7 @@ struct Fixture {
 
 func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
-/// The error that a call must throw; fails the test when it throws none.
+/// Returns the error that `body` throws, and fails the test if it does not throw.
 func refusal(_ body: () throws -> Void, sourceLocation: SourceLocation = #_sourceLocation) -> RegistryError? {
     do {
         try body()
@@ -102,7 +102,7 @@ func refusal(_ body: () throws -> Void, sourceLocation: SourceLocation = #_sourc
 }
 
 extension Registry {
-    /// The counts without the work that it took to hold the lock.
+    /// Returns the counts without the lock step histogram, for comparing states.
     func contents() -> RegistryCounts {
         var counts = counts()
         counts.lockSteps = LockSteps()

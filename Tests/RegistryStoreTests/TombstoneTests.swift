@@ -4,7 +4,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// Removed entries stay removed.
+/// Tombstones keep removed entries from being resurrected.
 struct TombstoneTests {
     private func write(_ fixture: Fixture, _ name: String, hlc: UInt64, sequence: UInt64 = 1) -> RemoteOperation {
         RemoteOperation(
@@ -12,7 +12,7 @@ struct TombstoneTests {
             version: Version(hlc: hlc, kind: .write, origin: 1, sequence: sequence), value: .bytes([1]))
     }
 
-    @Test("an older write does not bring a deleted entry back, a newer one does")
+    @Test("An older write does not resurrect a deleted entry, but a newer one does")
     func noResurrection() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), "v")
@@ -25,7 +25,7 @@ struct TombstoneTests {
         #expect(fixture.registry.counts().tombstones == 0)
     }
 
-    @Test("a removal that comes before its write is remembered")
+    @Test("A delete that arrives before its write leaves a tombstone")
     func removalFirst() throws {
         let fixture = try Fixture()
         var removal = write(fixture, "a", hlc: 9 << 16, sequence: 2)
@@ -36,7 +36,7 @@ struct TombstoneTests {
         #expect(fixture.registry.merge([write(fixture, "a", hlc: 9 << 16)]).changes.isEmpty)
     }
 
-    @Test("a put over a tombstone is newer than the removal even when the wall clock went back")
+    @Test("A put over a tombstone is newer than the delete, even if the wall clock went back")
     func wallClockGoesBack() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("a"), "v")
@@ -46,7 +46,7 @@ struct TombstoneTests {
         #expect(version > removal)
     }
 
-    @Test("tombstones are kept for a day, those of entries without lease for a month")
+    @Test("Tombstones are retained for a day, or for 30 days if the entry had no lease")
     func retention() throws {
         let fixture = try Fixture()
         try fixture.put(fixture.key("leased"), "v", lease: .own(milliseconds: 1000))
@@ -67,7 +67,7 @@ struct TombstoneTests {
         #expect(fixture.registry.counts().tombstoneBytes == 0)
     }
 
-    @Test("an operation taken over before is ignored even without its tombstone")
+    @Test("An already applied operation is ignored even after its tombstone is discarded")
     func knownOperation() throws {
         let fixture = try Fixture()
         let old = write(fixture, "a", hlc: 9 << 16)
@@ -80,7 +80,7 @@ struct TombstoneTests {
         #expect(fixture.entry(fixture.key("a")) == nil)
     }
 
-    @Test("under the memory bound the oldest are given up and counted")
+    @Test("At the memory limit, the oldest tombstones are evicted and counted")
     func memoryBound() throws {
         var limits = RegistryLimits()
         limits.tombstoneBytes = 20_000
@@ -101,7 +101,7 @@ struct TombstoneTests {
         #expect(fixture.registry.state.withLock { $0.core.tombstones.floors[7] } ?? 0 > 100)
     }
 
-    @Test("a key that comes and goes for ever leaves one tombstone")
+    @Test("A key that is repeatedly written and deleted leaves one tombstone")
     func flapping() throws {
         let fixture = try Fixture()
         for index in 0..<3000 {
@@ -114,7 +114,7 @@ struct TombstoneTests {
     }
 
     @Test(
-        "tombstones go in the order in which they came, whatever was written again meanwhile",
+        "Tombstones expire in creation order, even when keys are rewritten in between",
         arguments: 0..<20 * SeededRandom.effort)
     func order(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
@@ -137,7 +137,7 @@ struct TombstoneTests {
             fixture.registry.expireDue()
             let kept = fixture.registry.state.withLock { $0.core.tombstones.all() }
             let expected = removedAt.filter { $0.value + day > fixture.clock.now }
-            // Entries that ran out on the way have tombstones of their own.
+            // Entries that expired in the meantime have their own tombstones, so ignore those.
             let old = kept.filter { expected[text($0.key)] == $0.removedAt }
             #expect(old.count == expected.count, "seed \(random.seed)")
         }

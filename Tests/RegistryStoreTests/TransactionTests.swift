@@ -3,7 +3,7 @@ import Testing
 
 @testable import RegistryStore
 
-@Suite("Transactions and the past")
+@Suite("Transactions and historical reads")
 struct TransactionTests {
     private let fixture: Fixture
     private var registry: Registry { fixture.registry }
@@ -27,7 +27,7 @@ struct TransactionTests {
         try registry.range(namespace: .default, lower: [97], upper: [122], limit: limit, at: revision)
     }
 
-    @Test("reads inside see the writes before them and not those after, all under one revision")
+    @Test("Reads in a transaction see earlier steps but not later ones, all in one revision")
     func order() throws {
         let (results, receipt) = try registry.transact([
             range("a", "z"), put("a", "1"), range("a", "z"), put("b", "2"),
@@ -43,7 +43,7 @@ struct TransactionTests {
         #expect(try registry.changes(after: 0).count == 1)
     }
 
-    @Test("conditions are looked at before the first step, also those of inner branches")
+    @Test("All conditions, including nested ones, are evaluated before the first step")
     func conditions() throws {
         let absent = StepCondition(namespace: .default, lower: [97], upper: [97, 0]) { $0.isEmpty }
         let (results, _) = try registry.transact([
@@ -73,7 +73,7 @@ struct TransactionTests {
         #expect(receipt.changes.isEmpty && receipt.revision == 1)
     }
 
-    @Test("a step that fails takes all before it back")
+    @Test("A failing step rolls back all earlier steps")
     func rollBack() throws {
         try registry.apply([.put(namespace: .default, key: [97], value: .bytes([49]), lease: .permanent)])
         #expect(throws: RegistryError.unknownLease(LeaseID(7))) {
@@ -86,7 +86,7 @@ struct TransactionTests {
         #expect(registry.revision == 1)
     }
 
-    @Test("a put without a value keeps the value, and the key must exist")
+    @Test("A put without a value retains the current value and requires the key to exist")
     func keepValue() throws {
         let keep = Intent.put(namespace: .default, key: [97], value: nil, lease: .own(milliseconds: 5_000))
         #expect(throws: RegistryError.notFound(key: [97])) { try registry.apply([keep]) }
@@ -97,7 +97,7 @@ struct TransactionTests {
         #expect((entry.createRevision, entry.modRevision, entry.putCount) == (1, 2, 2))
     }
 
-    @Test("What one transaction reads is bounded, and nothing of one that reads more happens")
+    @Test("A transaction that exceeds the read limit fails without any effect")
     func reads() throws {
         var limits = RegistryLimits()
         limits.maxReadsPerTransaction = 10
@@ -115,18 +115,18 @@ struct TransactionTests {
             try registry.transact(steps(2))
         }
         #expect(registry.revision == 1)
-        // Two limited ones are as much as they may give.
+        // A range with a limit counts only the entries that it can return.
         _ = try registry.transact([range("a", "b", limit: 5), range("a", "b", limit: 5), range("a", "b", limit: 2)])
         _ = try registry.transact(steps(1))
         #expect(registry.revision == 2)
     }
 
-    /// Against a copy of the content that is made at every revision.
-    @Test("the past is what was there", arguments: 0..<10 * SeededRandom.effort)
+    /// Compares with a copy of the content taken at every revision.
+    @Test("A historical read returns the content at that revision", arguments: 0..<10 * SeededRandom.effort)
     func past(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
         var copies: [[String]] = [[]]
-        // Few changes are looked for by age, more than 500 by key.
+        // Exceed 500 changes, to cover both the scan of recent changes and the lookup by key.
         for step in 0..<700 {
             let key = [97 + UInt8(random.below(8))]
             if random.below(4) == 0 {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Replication
 
-/// Whose clock is wrong stops writing; the others go on.
+/// A node with a skewed clock stops writing while the others continue.
 struct ClockWatchTests {
     private static func moment(_ milliseconds: Int64) -> Moment {
         Moment(monotonic: milliseconds, unix: 1_700_000_000_000 + milliseconds)
@@ -20,7 +20,7 @@ struct ClockWatchTests {
     }
 
     @Test(
-        "the median of the peers decides",
+        "The median of the peers' offsets decides the verdict",
         arguments: [
             ([], ClockWatch.Verdict.fine), ([500], .fine), ([-500], .fine), ([501], .warn(offset: 501)),
             ([5000], .warn(offset: 5000)), ([5001], .fence(WriteFence(offsetMilliseconds: 5001))),
@@ -41,13 +41,13 @@ struct ClockWatchTests {
         #expect(watch.verdict(now: Self.moment(0)) == verdict)
     }
 
-    @Test("a switch lets the node write all the same")
+    @Test("Allowing skew turns a fence into a warning")
     func allowed() {
         var watch = Self.watch([90_000], allowsSkew: true)
         #expect(watch.verdict(now: Self.moment(0)) == .warn(offset: 90_000))
     }
 
-    @Test("a fence falls a little below where it rose, and with the last word of the peers")
+    @Test("A fence has hysteresis and is lifted when the samples expire")
     func hysteresis() {
         var watch = Self.watch([5001])
         #expect(watch.verdict(now: Self.moment(0)) == .fence(WriteFence(offsetMilliseconds: 5001)))
@@ -62,7 +62,7 @@ struct ClockWatchTests {
         #expect(watch.verdict(now: Self.moment(130_000)) == .fine)
     }
 
-    @Test("when this node's own clock is set, what the peers said before still counts")
+    @Test("Samples stay valid when the local wall clock is stepped")
     func ownStep() {
         for step in [-3_600_000, -90_000, 90_000, 3_600_000] as [Int64] {
             var watch = Self.watch([0, 10])
@@ -74,7 +74,7 @@ struct ClockWatchTests {
         }
     }
 
-    @Test("the time of a message is told by its sender's clock as far as that is known")
+    @Test("A send timestamp is converted using the sender's known offset")
     func ownTime() {
         for offset in [-3_600_000, 90_000] as [Int64] {
             let watch = Self.watch([offset])
@@ -85,7 +85,7 @@ struct ClockWatchTests {
         }
     }
 
-    @Test("what was long on its way does not count against a clock")
+    @Test("Transit delay does not count as clock skew")
     func delay() {
         var watch = ClockWatch(allowsSkew: false)
         for delay in [9000, 40, 7000] as [Int64] {
@@ -94,7 +94,7 @@ struct ClockWatchTests {
         #expect(watch.offset(now: Self.moment(0)) == -40)
     }
 
-    @Test("a fenced node makes no versions; it counts its leases, merges and reads")
+    @Test("A fenced node rejects writes but still renews, expires, merges and reads")
     func fence() throws {
         let clock = VirtualClock()
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
@@ -117,7 +117,7 @@ struct ClockWatchTests {
         #expect(throws: expected) { try registry.transact([.intent(put(2))]) }
         #expect(throws: expected) { try registry.grantLease(id: nil, milliseconds: 1000) }
         try registry.renew(namespace: .default, id: "i")
-        // The heartbeat of SkyDNS's clients.
+        // An identical put, which is how SkyDNS clients send heartbeats.
         try registry.apply([put(1)])
         try registry.apply([.renew(namespace: .default, key: key)])
         _ = try registry.transact([.range(namespace: .default, lower: [], upper: nil, limit: 1)])

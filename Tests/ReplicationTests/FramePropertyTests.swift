@@ -4,9 +4,9 @@ import Testing
 
 @testable import Replication
 
-/// Frames at random: what goes out comes back, every value has one encoding, and no bytes do harm.
+/// Checks with random frames that encoding round-trips and is canonical, and that decoding is safe for any input.
 struct FramePropertyTests {
-    @Test("any frame comes back as it was, and its bytes with it")
+    @Test("Any frame round-trips through its encoding")
     func roundTrip() throws {
         var random = SeededRandom(test: "frame round trip")
         for _ in 0..<400 * SeededRandom.effort {
@@ -18,7 +18,7 @@ struct FramePropertyTests {
         }
     }
 
-    @Test("whatever is read is written again byte for byte: no value has two encodings")
+    @Test("Any bytes that decode re-encode identically, so the encoding is canonical")
     func canonical() {
         var random = SeededRandom(test: "frames changed at random")
         var accepted = 0
@@ -32,7 +32,7 @@ struct FramePropertyTests {
         #expect(accepted > 100)
     }
 
-    @Test("noise behind a good header ends soon and without harm")
+    @Test("Random bytes after a valid header decode safely")
     func noise() {
         var random = SeededRandom(test: "frames of noise")
         for _ in 0..<4000 * SeededRandom.effort {
@@ -42,7 +42,7 @@ struct FramePropertyTests {
         }
     }
 
-    @Test("a frame that is cut short is refused at every length")
+    @Test("A frame truncated at any length is rejected")
     func truncated() {
         var random = SeededRandom(test: "truncated frames")
         for _ in 0..<40 {
@@ -113,7 +113,7 @@ extension SeededRandom {
 
     private mutating func leaseID() -> LeaseID { LeaseID(Int64(bitPattern: next() | 1)) }
 
-    /// Texts of which some are equal for Unicode and different for us.
+    /// Returns strings that include canonically equivalent pairs with different bytes.
     private mutating func text() -> String {
         ["", "a", "service-with-a-name", "é", "e\u{301}", "日本", "\0"][below(7)]
     }

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Replication
 
-/// From one registry to another by way of bytes.
+/// Replicates between two registries through encoded frames.
 struct FrameRegistryTests {
     private static func registry(_ node: String, _ origin: UInt64, _ clock: VirtualClock) throws -> Registry {
         let layout = KeyLayout(prefix: "skydns", domain: try OwnerName("skydns.local"))
@@ -45,7 +45,7 @@ struct FrameRegistryTests {
         (.default, [0, 0xff, 0]), (.default, [1]), (.default, [2]), (.default, [3]), (.default, [4]),
     ]
 
-    @Test("a session through bytes gives byte for byte the same entries, leases and removals")
+    @Test("An encoded session transfers identical entries, leases and tombstones")
     func session() throws {
         let clock = VirtualClock()
         let a = try Self.registry("node-a", 0xa1, clock)
@@ -91,7 +91,7 @@ struct FrameRegistryTests {
         #expect(b.inconsistency == nil)
     }
 
-    @Test("the answer to a digest says whether to ask for a session")
+    @Test("A decoded digest shows whether a sync is needed")
     func digests() throws {
         let clock = VirtualClock()
         let a = try Self.registry("node-a", 0xa1, clock)

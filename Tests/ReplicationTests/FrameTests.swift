@@ -4,9 +4,9 @@ import Testing
 
 @testable import Replication
 
-/// The bytes of frames: what other versions of this program rely on, and what they may send that is wrong.
+/// Tests the wire format that other releases rely on, and the rejection of invalid frames.
 struct FrameTests {
-    /// One frame of each kind. Bytes that change here break clusters of mixed versions.
+    /// One frame of each kind. Changing these bytes breaks mixed-version clusters.
     static let vectors: [(String, Frame)] = [
         ("d01001 00 00 00", Frame(.delta([]))),
         (
@@ -118,7 +118,7 @@ struct FrameTests {
         return page
     }
 
-    @Test("frames have these bytes", arguments: vectors.indices)
+    @Test("Frames match their test vectors", arguments: vectors.indices)
     func vector(index: Int) throws {
         let (text, frame) = Self.vectors[index]
         let bytes = try octets(hex: text)
@@ -127,20 +127,20 @@ struct FrameTests {
     }
 
     @Test(
-        "what is wrong is refused by name",
+        "An invalid frame is rejected with the field and offset",
         arguments: [
             ("", FrameError.short(offset: 0)),
             ("d1", .notAFrame),
             ("d020 01 00 00 00", .unknownVersion(0x20)),
             ("d011 01 00 00 00", .unknownVersion(0x11)),
-            // A varint with a byte too many, one of eleven bytes, one beyond 64 bits.
+            // Varints: overlong, eleven bytes long, and above 64 bits.
             ("d01001 8000 00 00", .malformed(.varint, offset: 5)),
             ("d01003 0900000000000000 ffffffffffffffffffff01", .malformed(.varint, offset: 21)),
             ("d01003 0900000000000000 01 0300000000000000 ffffffffffffffffff02", .malformed(.varint, offset: 30)),
-            // More things than bytes.
+            // A count larger than the remaining bytes.
             ("d01006 ffffffff0f", .short(offset: 8)),
             ("d01001 00 00 ff7f", .short(offset: 7)),
-            // Tables: twice the same, descending, not used, an index beyond.
+            // Tables: duplicate, descending, unused entry, and index out of range.
             ("d01001 02 0700000000000000 0700000000000000 00 00", .malformed(.table, offset: 20)),
             ("d01001 00 02 0162 0161 00", .malformed(.table, offset: 9)),
             ("d01001 01 0700000000000000 00 00", .malformed(.table, offset: 14)),
@@ -148,9 +148,9 @@ struct FrameTests {
                 "d01001 01 0700000000000000 01 0161 01 02 01 05 0000000000000000 00 01 61",
                 .malformed(.table, offset: 18)
             ),
-            // Texts that are no UTF-8.
+            // Invalid UTF-8.
             ("d01001 00 01 01ff 00", .malformed(.text, offset: 7)),
-            // An operation of kind 3, without sequence, without key, a removal with a lease or a value.
+            // Operations: kind 3, zero sequence, empty key, and a removal with a lease. Then a zero lease ID.
             (
                 "d01001 01 0700000000000000 01 0161 01 03 00 05 0000000000000000 00 01 61",
                 .malformed(.operation, offset: 17)
@@ -168,7 +168,7 @@ struct FrameTests {
                 .malformed(.operation, offset: 17)
             ),
             ("d01004 01 0000000000000000 01 0000000000000000 00", .malformed(.lease, offset: 21)),
-            // Contexts: a gap at the head, gaps that touch, a gap beyond all numbers, origins twice.
+            // Contexts: a gap at the head, adjacent gaps, an overflowing gap and a duplicate origin.
             ("d01003 0900000000000000 01 0300000000000000 03 00 00 01 02 00", .malformed(.context, offset: 26)),
             ("d01003 0900000000000000 01 0300000000000000 09 00 00 02 00 00 00 00", .malformed(.context, offset: 28)),
             (
@@ -184,29 +184,29 @@ struct FrameTests {
                     + " fdffffffffffffffff01 00 00 00",
                 .malformed(.context, offset: 46)
             ),
-            // Pages: a reset that is no opening, a first page without opening, a void end without end.
+            // Pages: a reset without an opening, a first page without an opening, and a void flag without an end.
             ("d01008 0900000000000000 00 02 00 00 00 00", .malformed(.session, offset: 13)),
             ("d01008 0900000000000000 00 00 00 00 00 00", .malformed(.session, offset: 13)),
             ("d01008 0900000000000000 01 08 00 00 00 00", .malformed(.session, offset: 13)),
-            // A repair that is no reset, a bye that comes back in 2^63 ms.
+            // A repair without a reset, and a bye with a retry delay of 2^63 ms.
             ("d01008 0900000000000000 00 11 00 00 00 00", .malformed(.session, offset: 13)),
             ("d01009 01 80808080808080808001", .malformed(.bye, offset: 14)),
             (
                 "d01008 0900000000000000 01 00 01 0300000000000000 05 ffffffffffffffffff01",
                 .malformed(.session, offset: 33)
             ),
-            // A hello whose versions descend, a key of one byte.
+            // A hello with a descending version range.
             ("d01007 02 01 00", .malformed(.hello, offset: 5)),
-            // Extensions that do not ascend.
+            // Extensions that are not in ascending order.
             ("d01001 00 00 00 07 00 07 00", .malformed(.extensions, offset: 9)),
         ] as [(String, FrameError)])
     func refused(hex: String, error: FrameError) {
         #expect(throws: error) { try Frame(decoding: octets(hex: hex)) }
     }
 
-    @Test("a frame that announces much takes little memory and time")
+    @Test("A frame that declares a huge table is rejected cheaply")
     func announcements() {
-        // 200 kB of operations whose tables name as much as fits.
+        // A 200 kB delta that declares the largest table that its size allows.
         var bytes: [UInt8] = [0xd0, 0x10, 1]
         bytes += [0x80, 0x80, 0x0c]
         bytes += [UInt8](repeating: 1, count: 200_000)

@@ -4,12 +4,12 @@ import Replication
 import Synchronization
 import Testing
 
-/// Waits that took too long.
+/// Thrown when a test times out waiting for something.
 struct Waited: Error, CustomStringConvertible {
     let description: String
 }
 
-/// Runs `body`, but not for longer than `patience`.
+/// Runs `body` with a timeout.
 func within<Value: Sendable>(
     _ patience: Duration, _ what: String, _ body: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
@@ -28,7 +28,7 @@ func within<Value: Sendable>(
 }
 
 extension GossipTiming {
-    /// A kill is seen within a second.
+    /// Timing that detects a failure within a second.
     static let quick: GossipTiming = {
         var timing = GossipTiming.fast
         timing.probeInterval = 200
@@ -40,7 +40,7 @@ extension GossipTiming {
     }()
 }
 
-/// What a node's application got.
+/// A test application that records what it receives.
 final class Inbox: GossipApplication {
     struct Content: Sendable {
         var messages: [[UInt8]] = []
@@ -51,7 +51,7 @@ final class Inbox: GossipApplication {
     let content = Mutex(Content())
     private let (news, reader) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    /// Passes on what is new.
+    /// Records the message and rebroadcasts it if it is new.
     func receive(_ message: [UInt8], from sender: GossipAddress) -> Bool {
         defer { reader.yield() }
         return content.withLock { content in
@@ -68,7 +68,7 @@ final class Inbox: GossipApplication {
 
     func messages(for member: NodeName?, room: Int) -> [[UInt8]] { content.withLock { $0.riders } }
 
-    /// Says back what it hears, first message and frames, until the peer is done.
+    /// Responds with the reversed first message, then echoes frames until the peer closes.
     func serve(_ stream: GossipStream) async throws {
         try await stream.answer(stream.first.reversed())
         for try await frame in stream.frames { try await stream.writer.write(frame) }
@@ -82,7 +82,7 @@ final class Inbox: GossipApplication {
     }
 }
 
-/// A node on loopback, and what its application got.
+/// A gossip node on loopback with its `Inbox`.
 struct TestNode: Sendable {
     let node: GossipNode
     let inbox: Inbox
@@ -101,7 +101,7 @@ struct TestNode: Sendable {
 
     var name: NodeName { node.name }
 
-    /// Waits until the node's view is as wanted.
+    /// Waits until the node's member list satisfies the condition.
     func wait(
         _ what: String, within patience: Duration = .seconds(10),
         until isThere: @escaping @Sendable ([Member]) -> Bool
@@ -109,7 +109,7 @@ struct TestNode: Sendable {
         let node = node
         do {
             try await within(patience, "\(node.name): \(what)") {
-                // Not by events alone: who is suspected and objects becomes alive again without one.
+                // Poll, because a suspect that refutes becomes alive again without an event.
                 while !isThere(try await node.members()) { try await Task.sleep(for: .milliseconds(10)) }
             }
         } catch {
@@ -133,7 +133,7 @@ struct TestNode: Sendable {
     }
 }
 
-/// Starts nodes `n1`…, all joined at the first one, lets the test have them, and shuts them down.
+/// Starts nodes `n1`, `n2` and so on, joins them through the first, runs `body` and shuts them down.
 func withCluster(
     of count: Int, _ configure: (inout GossipSettings) -> Void = { _ in },
     _ body: ([TestNode]) async throws -> Void

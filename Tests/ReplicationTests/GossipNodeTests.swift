@@ -4,7 +4,7 @@ import Replication
 import Synchronization
 import Testing
 
-@Suite("Gossip on sockets")
+@Suite("GossipNode")
 struct GossipNodeTests {
     static let key = GossipKey(octets: [UInt8](0..<16))
     static let otherKey = GossipKey(octets: [UInt8](repeating: 7, count: 32))
@@ -25,7 +25,7 @@ struct GossipNodeTests {
         }
     }
 
-    @Test("Nodes find, lose and leave each other", arguments: Wrapping.allCases)
+    @Test("Nodes join, detect failures and leave", arguments: Wrapping.allCases)
     func life(wrapping: Wrapping) async throws {
         try await withCluster(of: 4, wrapping.apply) { nodes in
             try await nodes[3].node.update(meta: [1, 2, 3])
@@ -37,7 +37,7 @@ struct GossipNodeTests {
             await nodes[2].node.leave()
             for node in nodes[..<2] { try await node.wait(for: "n3", toBe: .left) }
             try await nodes[0].node.forceLeave("n4")
-            // memberlist has no word for it: in the plain dialect each node gives up on its own.
+            // memberlist has no force-leave message, so in the plain dialect it affects only the local node.
             for node in nodes[..<(wrapping == .serf ? 2 : 1)] { try await node.wait(for: "n4", toBe: .left) }
             let counters = try await nodes[0].node.counters().transport
             #expect(counters.undecryptable == 0)
@@ -46,9 +46,10 @@ struct GossipNodeTests {
         }
     }
 
-    @Test("Messages reach the application: gossiped, sent, ridden along, in push/pulls")
+    @Test("Broadcast, direct, piggybacked and push/pull messages reach the application")
     func messages() async throws {
-        // Of four, each gossip goes to all; the sender hears it too, for the receivers pass it on.
+        // With four nodes, each gossip round reaches everyone. The sender also receives it, because receivers
+        // rebroadcast.
         try await withCluster(of: 4) { nodes in
             try await nodes[1].node.broadcast([0xd0, 1, 2])
             for node in nodes {
@@ -69,7 +70,7 @@ struct GossipNodeTests {
     }
 
     @Test(
-        "Who has another key or label stays outside",
+        "A node with a different key or label cannot join",
         arguments: [
             ("no key", nil, ""), ("another key", otherKey, ""), ("another label", key, "green"), ("no label", key, nil),
         ] as [(String, GossipKey?, String?)])
@@ -95,7 +96,7 @@ struct GossipNodeTests {
         await #expect(throws: GossipNodeError.stopped) { try await inside.node.members() }
     }
 
-    @Test("A name that is taken at another address is a conflict, not a member")
+    @Test("A name already in use at another address is reported as a conflict")
     func conflict() async throws {
         try await withCluster(of: 2) { nodes in
             let events = try await nodes[0].node.events()
@@ -112,7 +113,7 @@ struct GossipNodeTests {
         }
     }
 
-    @Test("Keys change step by step while all keep talking")
+    @Test("Keys rotate step by step without interrupting gossip")
     func rotation() async throws {
         let (first, second) = (try #require(Self.key), try #require(Self.otherKey))
         try await withCluster(of: 3) {
@@ -143,7 +144,7 @@ struct GossipNodeTests {
         }
     }
 
-    @Test("A public address needs a key")
+    @Test("A public address requires a key")
     func exposure() async throws {
         var settings = GossipSettings(name: "open", bind: GossipAddress(192, 0, 2, 1, port: 0))
         await #expect(throws: GossipNodeError.publicWithoutKey(settings.bind)) { try await GossipNode.start(settings) }
@@ -158,7 +159,7 @@ struct GossipNodeTests {
         await node.shutdown()
     }
 
-    @Test("A taken port is told")
+    @Test("A port that is in use is reported")
     func taken() async throws {
         let first = try await TestNode.start("first")
         var settings = GossipSettings(name: "second", bind: first.node.bound)
@@ -172,7 +173,7 @@ struct GossipNodeTests {
         await first.node.shutdown()
     }
 
-    @Test("A socket for both families: IPv4 peers of a node on [::]")
+    @Test("A node bound to [::] can talk to IPv4 peers")
     func dualStack() async throws {
         let every = try #require(GossipAddress(ip: [UInt8](repeating: 0, count: 16), port: 0))
         let four = try await TestNode.start("four")
@@ -187,13 +188,13 @@ struct GossipNodeTests {
             try await node.wait(forAlive: 2)
             try await node.node.update(meta: Array("\(node.name)".utf8))
         }
-        // By packets, which alone carry metadata so soon.
+        // Only UDP gossip can deliver the metadata this quickly.
         try await four.wait("metadata") { $0.contains { $0.name == "both" && $0.meta == Array("both".utf8) } }
         try await both.wait("metadata") { $0.contains { $0.name == "four" && $0.meta == Array("four".utf8) } }
         for node in [four, both] { await node.node.shutdown() }
     }
 
-    @Test("IPv6")
+    @Test("A cluster works over IPv6")
     func ipv6() async throws {
         let bind = try #require(GossipAddress(ip: [UInt8](repeating: 0, count: 15) + [1], port: 0))
         try await withCluster(of: 2) {

@@ -5,7 +5,7 @@ import RegdnsTestKit
 import Replication
 import Testing
 
-@Suite("Peers that mean no good")
+@Suite("Misbehaving peers")
 struct HostilePeerTests {
     private static func ping(_ number: UInt32, _ node: NodeName = "target") throws -> [UInt8] {
         var random = SeededRandom(seed: 1)
@@ -22,7 +22,7 @@ struct HostilePeerTests {
         try acked(try await RawPeer.ask(address, [try ping(number)])) == number
     }
 
-    /// The number that an answer acknowledges.
+    /// Returns the sequence number if the response is an ack.
     private static func acked(_ bytes: [UInt8]) throws -> UInt32? {
         if case .ack(let ack) = try answer(bytes) { ack.sequence } else { nil }
     }
@@ -30,7 +30,7 @@ struct HostilePeerTests {
     struct Bad: Sendable, CustomTestStringConvertible {
         let what: String
         let bytes: [UInt8]
-        /// By an error; else the stream is closed silently.
+        /// Whether the node responds with an error instead of closing silently.
         let isAnswered: Bool
 
         init(_ what: String, _ parts: [UInt8]..., isAnswered: Bool = true) {
@@ -57,7 +57,7 @@ struct HostilePeerTests {
         Bad("deep", [0], [UInt8](repeating: 0x81, count: 2_000)),
     ]
 
-    @Test("Unreadable streams are answered as memberlist does, and change nothing", arguments: bad)
+    @Test("Undecodable streams are handled as in memberlist and change nothing", arguments: bad)
     func unreadable(input: Bad) async throws {
         let node = try await TestNode.start("target")
         let heard = try await RawPeer.ask(node.node.bound, [input.bytes])
@@ -74,7 +74,7 @@ struct HostilePeerTests {
         await node.node.shutdown()
     }
 
-    @Test("A message in single octets, half a connection, two messages")
+    @Test("Byte-by-byte delivery, half-close and trailing data are handled")
     func pieces() async throws {
         let node = try await TestNode.start("target")
         let address = node.node.bound
@@ -92,7 +92,7 @@ struct HostilePeerTests {
         await node.node.shutdown()
     }
 
-    @Test("Silent and slow streams end at the deadline")
+    @Test("Idle and slow streams are closed at the deadline")
     func silent() async throws {
         let node = try await TestNode.start("target") { $0.timing.streamTimeout = 300 }
         let start = ContinuousClock.now
@@ -106,7 +106,7 @@ struct HostilePeerTests {
         await node.node.shutdown()
     }
 
-    @Test("More streams than taken: silent ones make room, others are closed at once")
+    @Test("At the stream limit, an idle stream is evicted or the new one is closed")
     func tooMany() async throws {
         let limit = 16
         let node = try await TestNode.start("target") {
@@ -121,7 +121,7 @@ struct HostilePeerTests {
                     try await Task.sleep(for: .milliseconds(5))
                 }
             }
-            // All are fresh: the next one is closed at once.
+            // None has been idle for long enough, so the next one is closed immediately.
             #expect(try await RawPeer.ask(address, [try Self.ping(1)]).isEmpty)
             #expect(try await node.node.counters().transport.streamsBeyondLimit == 1)
             try await within(.seconds(5), "room") {
@@ -134,10 +134,10 @@ struct HostilePeerTests {
         await node.node.shutdown()
     }
 
-    @Test("Unfinished streams share a bound of octets")
+    @Test("Incomplete streams share a byte limit")
     func octets() async throws {
         let node = try await TestNode.start("target") { $0.limits.streamBytes = 100_000 }
-        // A push/pull that announces more than the bound.
+        // An application message that declares more than the limit.
         let head = [208, 0, 10, 0, 0] as [UInt8]
         let heard = try await RawPeer.ask(node.node.bound, [head, [UInt8](repeating: 1, count: 200_000)])
         #expect(heard.isEmpty)
@@ -175,7 +175,7 @@ struct HostilePeerTests {
         await node.node.shutdown()
     }
 
-    @Test("Senders outside of the admitted networks are not heard")
+    @Test("Senders outside the allowed networks are rejected")
     func strangers() async throws {
         let network = AddressBlock(ip: [10, 0, 0, 0], bits: 8)
         let node = try await TestNode.start("target") { $0.admitted = [network].compactMap { $0 } }

@@ -9,10 +9,10 @@ import Replication
 import Synchronization
 import Testing
 
-@Suite("Finding the cluster")
+@Suite("Cluster discovery")
 struct JoiningTests {
     @Test(
-        "Seeds",
+        "Seeds are parsed and validated",
         arguments: [
             ("127.0.0.1:7000", .address(GossipAddress(127, 0, 0, 1, port: 7_000))),
             ("10.1.2.3", .address(GossipAddress(10, 1, 2, 3, port: 7_946))),
@@ -26,7 +26,7 @@ struct JoiningTests {
         #expect((try? Seed(text)) == seed)
     }
 
-    /// Time that stands still until a test moves it.
+    /// A manual clock.
     final class Time: Sendable {
         let now = Atomic<Int64>(1_000)
         var clock: @Sendable () -> Milliseconds { { self.now.load(ordering: .relaxed) } }
@@ -47,7 +47,7 @@ struct JoiningTests {
         try await body(path)
     }
 
-    @Test("Members of a shared directory meet, and old files count no more")
+    @Test("Nodes find each other through a shared directory, and stale files are ignored")
     func directory() async throws {
         try await Self.withDirectory { path in
             let time = Time()
@@ -58,7 +58,7 @@ struct JoiningTests {
                 settings.directory = MemberDirectory(path: path, own: node.node.address)
                 joiners.append(Self.joiner(node.node, settings, time))
             }
-            // Half written, and none of a member.
+            // Partly written and invalid files.
             try Data("{".utf8).write(to: URL(filePath: path + "-other"))
             #expect(try await joiners[0].step() == 6_000)
             try Data("{\"IP\":".utf8).write(to: URL(filePath: path + "/127.0.0.1:9"))
@@ -89,7 +89,7 @@ struct JoiningTests {
         }
     }
 
-    @Test("Who is in the directory and does not answer is called every half minute, however long that lasts")
+    @Test("An unresponsive node in the directory is redialled every 30 s indefinitely")
     func absentMember() async throws {
         try await Self.withDirectory { path in
             let time = Time()
@@ -111,7 +111,7 @@ struct JoiningTests {
         }
     }
 
-    @Test("Names are asked every half minute while nobody is there, then every five minutes")
+    @Test("Names are resolved every 30 s while the node is alone, and otherwise every five minutes")
     func names() async throws {
         let (first, second) = (try await TestNode.start("first"), try await TestNode.start("second"))
         let time = Time()
@@ -156,7 +156,7 @@ struct JoiningTests {
         await #expect(throws: GossipNodeError.stopped) { try await joiner.step() }
     }
 
-    @Test("Known peers are kept for the next start")
+    @Test("Known peers are saved for the next start")
     func candidates() async throws {
         try await Self.withDirectory { path in
             let (first, second) = (try await TestNode.start("first"), try await TestNode.start("second"))
@@ -183,7 +183,7 @@ struct JoiningTests {
         }
     }
 
-    /// Answers on UDP: SRV for `_gossip._tcp.test`, A and AAAA for its targets.
+    /// A UDP DNS server with SRV records for `_gossip._tcp.test`, and A and AAAA records for their targets.
     private final class Answerer: ChannelInboundHandler {
         typealias InboundIn = AddressedEnvelope<ByteBuffer>
         typealias OutboundOut = AddressedEnvelope<ByteBuffer>
@@ -224,7 +224,7 @@ struct JoiningTests {
         }
     }
 
-    @Test("SRV and addresses over DNS, past a server that says nothing")
+    @Test("SRV and address records are resolved over DNS, ignoring malformed responses")
     func dns() async throws {
         let group = MultiThreadedEventLoopGroup.singleton
         let server = try await DatagramBootstrap(group: group)

@@ -4,10 +4,10 @@ import RegdnsTestKit
 import Replication
 import Testing
 
-@Suite("Keys")
+@Suite("Gossip keys")
 struct KeyTests {
-    /// Computed by Python: `hashlib.scrypt(b"correct horse", salt=b"regdns/1/" + cluster, n=2**17, r=8, p=1)`
-    /// (32 octets), then HKDF of RFC 5869 by `hmac`.
+    /// Computed in Python with `hashlib.scrypt(b"correct horse", salt=b"regdns/1/" + cluster, n=2**17, r=8, p=1)` (32
+    /// bytes), then HKDF (RFC 5869) using `hmac`.
     static let derived: [(cluster: String, keys: [(epoch: UInt32, key: String)])] = [
         (
             "blue",
@@ -27,10 +27,10 @@ struct KeyTests {
         ),
     ]
 
-    /// Made once: each takes its time.
+    /// Derived once, because scrypt is slow.
     static let passphrase = Result { try PassphraseKey(passphrase: Array("correct horse".utf8), cluster: "blue") }
 
-    @Test("A passphrase's keys are those that anybody computes", arguments: derived)
+    @Test("Passphrase keys match independently computed vectors", arguments: derived)
     func derivation(cluster: String, keys: [(epoch: UInt32, key: String)]) throws {
         let passphrase =
             cluster == "blue"
@@ -40,14 +40,14 @@ struct KeyTests {
         #expect(throws: KeyMaterialError.emptyPassphrase) { try PassphraseKey(passphrase: [], cluster: cluster) }
     }
 
-    /// Nodes of every version name a key alike, since operators compare them during a rotation. Computed by Python's
-    /// `hashlib`.
-    @Test("Fingerprints", arguments: [(16, "c4f33eb3d3211944"), (32, "9484428663011c89")] as [(UInt8, String)])
+    /// Fingerprints must not change between releases, because operators compare them during a rotation. Computed with
+    /// Python's `hashlib`.
+    @Test("Key fingerprints are stable", arguments: [(16, "c4f33eb3d3211944"), (32, "9484428663011c89")] as [(UInt8, String)])
     func fingerprints(count: UInt8, fingerprint: String) throws {
         #expect(try #require(GossipKey(octets: Array(0..<count))).fingerprint == fingerprint)
     }
 
-    @Test("Keys from flags, files and a passphrase, in this order")
+    @Test("Keys are loaded from flags, files and a passphrase, in that order")
     func settings() async throws {
         let folder = FileManager.default.temporaryDirectory.appending(path: "regdns-\(UUID())")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -77,7 +77,7 @@ struct KeyTests {
         }
     }
 
-    @Test("Neighbouring epochs understand each other, and no farther ones")
+    @Test("Only nodes in the same or adjacent epochs can communicate")
     func epochs() async throws {
         let passphrase = try Self.passphrase.get()
         func node(_ name: NodeName, _ epoch: UInt32) async throws -> TestNode {
@@ -96,7 +96,7 @@ struct KeyTests {
         for node in [first, second, third] { await node.node.shutdown() }
     }
 
-    @Test("The first seals, all open, and steps out of order are refused")
+    @Test("The first key is the primary, and out-of-order rotation steps are rejected")
     func chain() throws {
         let keys = try (0..<20).map { try #require(GossipKey(octets: [UInt8](repeating: UInt8($0), count: 16))) }
         let passphrase = try Self.passphrase.get()
@@ -125,7 +125,7 @@ struct KeyTests {
     static let thirtyTwo = "1KuYIsWUOcJlmkd1GwiTzBIDrrjnpVzj9k5jmxhkDGk="
 
     @Test(
-        "Files of keys",
+        "Key files are parsed and validated",
         arguments: [
             ("[\"\(sixteen)\", \"\(thirtyTwo)\"]", [sixteen, thirtyTwo], nil),
             ("# ours\n\n  \(thirtyTwo)  # primary\r\n\(sixteen)\n", [thirtyTwo, sixteen], nil),

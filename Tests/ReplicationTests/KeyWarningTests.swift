@@ -5,7 +5,7 @@ import Testing
 
 @testable import Replication
 
-/// What a node has logged, a text for each event.
+/// Captures a node's log lines.
 private final class Notes: LogHandler, Sendable {
     let lines = Mutex<[String]>([])
     var metadata: Logger.Metadata {
@@ -29,7 +29,7 @@ private final class Notes: LogHandler, Sendable {
     var aboutKeys: [String] { lines.withLock { $0.filter { $0.contains("use the same gossip key on all nodes") } } }
 }
 
-@Suite("Warnings of nodes with another key")
+@Suite("Key mismatch warnings")
 struct KeyWarningTests {
     private static let keys = [[UInt8](repeating: 1, count: 32), [UInt8](repeating: 2, count: 32)]
 
@@ -42,7 +42,7 @@ struct KeyWarningTests {
     }
 
     @Test(
-        "Both sides say it once, however often they meet",
+        "Both sides log a key mismatch once, however often it occurs",
         arguments: [
             (keys[0], keys[1], "the peer has a different gossip key", "the peer has a different gossip key"),
             (keys[0], nil, "the peer has no gossip key", "the peer has a gossip key, but this node has none"),
@@ -65,7 +65,7 @@ struct KeyWarningTests {
         }
     }
 
-    @Test("A node is told of again after the pause; of a crowd only some are")
+    @Test("A warning repeats after the interval, for a limited number of addresses")
     func bound() {
         var warnings = KeyWarnings()
         let addresses = (0..<100).map { GossipAddress(10, 0, 0, UInt8($0), port: 0) }

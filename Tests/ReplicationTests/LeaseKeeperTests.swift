@@ -3,7 +3,7 @@ import Testing
 
 @testable import Replication
 
-/// The keeper of leases, event by event.
+/// Tests `LeaseKeeper` one event at a time.
 struct LeaseKeeperTests {
     static func moment(_ milliseconds: Int64) -> Moment {
         Moment(monotonic: milliseconds, unix: 1_700_000_000_000 + milliseconds)
@@ -40,7 +40,7 @@ struct LeaseKeeperTests {
 
     // MARK: Heartbeats
 
-    @Test("heartbeats go out every 250 ms, are repeated after 250, 500 and 1000 ms, and are adopted after 2 s")
+    @Test("Heartbeats are batched every 250 ms, retried after 250, 500 and 1000 ms, and adopted after 2 s")
     func repeats() {
         var keeper = Self.keeper()
         _ = keeper.step(.tick, now: Self.moment(0))
@@ -70,11 +70,11 @@ struct LeaseKeeperTests {
         #expect(keeper.counts.unanswered == 2)
     }
 
-    /// Where a heartbeat was when the process stood still.
+    /// The state of a heartbeat when the process stalled.
     enum Place: CaseIterable { case unsent, unanswered, refused }
 
     @Test(
-        "after a standstill leases are adopted for earlier heartbeats only if these still hold them",
+        "After a stall, a lease is adopted only if the earlier heartbeat would still keep it alive",
         arguments: [(4_000, 3_900, true), (4_000, 9_000, false), (2_000, 2_900, true), (30_000, 9_000, true)],
         Place.allCases)
     func heartbeatsBeforeStandstill(_ times: (length: Int64, standstill: Int64, isAdopted: Bool), place: Place) throws {
@@ -83,7 +83,7 @@ struct LeaseKeeperTests {
         let later = Self.moment(times.standstill)
         let effects: [LeaseEffect]
         if place == .unsent {
-            // Nobody else is left to send it to.
+            // There is no other node to forward it to.
             _ = keeper.step(.members(["a"]), now: Self.moment(0), leases)
             effects = keeper.step(Self.heartbeat(1, home: "b"), now: later, leases)
         } else {
@@ -96,7 +96,7 @@ struct LeaseKeeperTests {
         #expect(effects.contains(adoption) == times.isAdopted)
     }
 
-    @Test("an answer ends the repeats; what it refuses is adopted, after a session with who refused")
+    @Test("A response stops the retries, and refused leases are adopted after a sync with the responder")
     func answers() throws {
         var keeper = Self.keeper()
         _ = keeper.step(Self.heartbeat(1, home: "b"), now: Self.moment(0))
@@ -104,7 +104,7 @@ struct LeaseKeeperTests {
         let (batch, _) = try #require(Self.batches(keeper.step(.tick, now: Self.moment(0))).first)
         #expect(batch.renewals.map(\.id) == [LeaseID(1), LeaseID(2)])
         let answer = RenewAnswerFrame(batch: batch.batch, refused: [LeaseID(2), LeaseID(99)])
-        // Only from whom it was sent to, only once, and only about what was in it.
+        // A response counts only from the batch's target, only once, and only for leases in the batch.
         #expect(keeper.step(.answered(answer, from: "c"), now: Self.moment(10)).isEmpty)
         #expect(
             keeper.step(.answered(answer, from: "b"), now: Self.moment(10))
@@ -113,7 +113,7 @@ struct LeaseKeeperTests {
         #expect(Self.batches(keeper.step(.tick, now: Self.moment(900))).isEmpty)
     }
 
-    @Test("a heartbeat for an absent home goes to its steward; the steward adopts the lease")
+    @Test("A heartbeat for an absent owner goes to its successor, which adopts the lease")
     func stewardOfHeartbeat() throws {
         let steward = try #require(Rendezvous.steward(of: "gone", among: ["a", "b", "c"]))
         for node in ["a", "b", "c"] {
@@ -143,7 +143,7 @@ struct LeaseKeeperTests {
         }
     }
 
-    @Test("beyond the batches that may fly a heartbeat is adopted")
+    @Test("A lease is adopted when too many batches are in flight")
     func bound() {
         var settings = LeaseKeeperSettings(node: "a")
         settings.batchesMax = 1
@@ -156,9 +156,9 @@ struct LeaseKeeperTests {
             keeper.step(Self.heartbeat(4, home: "b"), now: Self.moment(1)) == [.adopt([LeaseID(4)], syncWith: nil)])
     }
 
-    // MARK: Stewards
+    // MARK: Successors
 
-    @Test("the steward of a home that goes counts each lease in full and a grace, then asks and ends")
+    @Test("A successor expires each lease after its full duration plus the grace period")
     func takeover() throws {
         let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b", "c"]))
         var keeper = Self.keeper(["a", "b", "c", "d"], node: steward)
@@ -178,13 +178,13 @@ struct LeaseKeeperTests {
                 leases.removeAll { ids.contains($0.id) }
             }
         }
-        // 4 s and 10 s of grace; 30 s and half of it.
+        // 4 s plus a 10 s grace period, and 30 s plus a 15 s grace period.
         #expect(ended.map(\.0) == [15_000, 46_000])
         #expect(ended.map(\.1) == [[LeaseID(2)], [LeaseID(1)]])
         #expect(keeper.counts.endedAsSteward == 2)
     }
 
-    @Test("a home that comes back counts again, and nothing of it is ended here")
+    @Test("A successor expires nothing once the owner returns")
     func homeBack() throws {
         let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b", "c"]))
         var keeper = Self.keeper(["a", "b", "c", "d"], node: steward)
@@ -196,7 +196,7 @@ struct LeaseKeeperTests {
         }
     }
 
-    @Test("a home that leaves tells its steward what is left, and the steward counts from there")
+    @Test("A leaving owner hands over the remaining lease times, and its successor uses them")
     func handover() throws {
         let others = ["a", "b", "c"]
         let steward = try #require(Rendezvous.steward(of: "d", among: others))
@@ -217,14 +217,14 @@ struct LeaseKeeperTests {
         }
         #expect(effects.count == 2)
         #expect(told == 150)
-        // A length that differs from what was handed over shows whose word counts.
+        // Use a duration that differs from the handover, to show which one applies.
         let longer = [Self.lease(1, home: "d", length: 8000)]
         _ = keeper.step(.members(others), now: Self.moment(500), longer)
         #expect(keeper.step(.tick, now: Self.moment(10_999), longer).isEmpty)
         #expect(keeper.step(.tick, now: Self.moment(11_000), longer) == [.expire([LeaseID(1)], of: "d")])
     }
 
-    @Test("what a home said as it left is void when it was there again unnoticed", arguments: [10_000, 10_001])
+    @Test("A handover is ignored if the owner's departure is noticed much later", arguments: [10_000, 10_001])
     func handoverOfFormerLife(goneAt: Int64) throws {
         let others = ["a", "b", "c"]
         let steward = try #require(Rendezvous.steward(of: "d", among: others))
@@ -238,7 +238,7 @@ struct LeaseKeeperTests {
         #expect(keeper.step(.tick, now: Self.moment(end), leases) == [.expire([LeaseID(1)], of: "d")])
     }
 
-    @Test("what is said of leases that nobody knows has a bound, and a lease beyond it gets its whole length")
+    @Test("Handover entries are limited, and a lease beyond the limit gets its full duration")
     func handoverBound() throws {
         let others = ["a", "b", "c"]
         let steward = try #require(Rendezvous.steward(of: "d", among: others))
@@ -252,7 +252,7 @@ struct LeaseKeeperTests {
         }
         hand(100...102, from: "e")
         hand(1...4, from: "d")
-        // Said again, and changed, what is remembered takes no room.
+        // Repeating a known entry uses no additional capacity.
         hand(1...2, from: "d")
         #expect(keeper.counts.handedOverBeyondLimit == 2)
         #expect(keeper.handedOver.reduce(0) { $0 + $1.deadlines.count } == 5)
@@ -265,13 +265,13 @@ struct LeaseKeeperTests {
             later.step(.tick, now: Self.moment(18_000), leases) == [.expire([1, 2, 3].map { LeaseID($0) }, of: "d")])
     }
 
-    @Test("a node alone has nobody to tell")
+    @Test("A lone node sends no handover")
     func leavesAlone() {
         var keeper = Self.keeper(["a"])
         #expect(keeper.step(.leaving, now: Self.moment(0), [Self.lease(1, home: "a")]).isEmpty)
     }
 
-    @Test("after a standstill of the process leases are extended first, and a steward begins anew")
+    @Test("After a stall, owned leases are extended first and a successor restarts its deadlines")
     func pause() throws {
         let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b", "c"]))
         var keeper = Self.keeper(["a", "b", "c", "d"], node: steward)
@@ -284,7 +284,7 @@ struct LeaseKeeperTests {
 
     // MARK: Rendezvous
 
-    @Test("a node that comes or goes moves only what it counts or counted")
+    @Test("A membership change moves only the assignments of the affected node")
     func rendezvous() throws {
         let members = (0..<7).map { "node-\($0)" }
         var counts: [String: Int] = [:]
@@ -298,7 +298,7 @@ struct LeaseKeeperTests {
         #expect(counts.count == 7)
         #expect(counts.values.allSatisfy { (60...140).contains($0) }, "\(counts)")
         #expect(Rendezvous.steward(of: "a", among: ["a"]) == nil)
-        // Fixed for ever: nodes of different releases must agree.
+        // This must never change, because nodes of different releases must agree.
         #expect(Rendezvous.steward(of: "home-0", among: members) == "node-4")
     }
 }

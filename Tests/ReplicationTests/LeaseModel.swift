@@ -4,22 +4,21 @@ import RegistryStore
 
 @testable import Replication
 
-/// A rule of leases that the model breaks on purpose.
+/// A bug deliberately planted in the lease model.
 enum LeaseModelFault: String, CaseIterable, Sendable {
-    /// Batches of heartbeats count however old they are, and somebody plays recorded ones again.
+    /// Heartbeat batches are accepted at any age, and recorded ones are replayed.
     case oldBatchesCount
 }
 
-/// Registries and keepers of leases under wrong, late and differing views of the cluster, splits, crashes with loss of
-/// memory, wrong clocks and loss. Clients know the truth. Ported from the design's executable model; half a second a
-/// step.
+/// Simulates registries and lease managers with delayed and inconsistent membership, partitions, crashes with data
+/// loss, clock skew and packet loss. Clients know the expected state. Each step is half a second.
 final class LeaseModel {
     struct Node {
         let name: String
         let clock = VirtualClock()
         var registry: Registry
         var keeper: LeaseKeeper
-        /// Which nodes this one takes for alive.
+        /// Which nodes this one considers alive.
         var view: [Bool]
         var isUp = true
         var downUntil = 0
@@ -45,11 +44,11 @@ final class LeaseModel {
     static let step = 500
     static let lease: Int64 = 30_000
     static let steps = 1800
-    /// No new faults in the last part.
+    /// The number of final steps without new faults.
     static let calmSteps = 700
 
     let fault: LeaseModelFault?
-    /// Somebody records batches of heartbeats and sends them again, for ever.
+    /// Whether recorded heartbeat batches are replayed indefinitely.
     let hasReplays: Bool
     var recorded: [(to: Int, bytes: [UInt8])] = []
     let layout: KeyLayout
@@ -64,16 +63,17 @@ final class LeaseModel {
     var wire: [(due: Int, from: Int, to: Int, content: Content)] = []
     var now = 0
     var lastDisturbance = 0
-    /// Operations that came together and were merged at once.
+    /// The number of times that queued operations were merged as one batch.
     var batchesMerged = 0
-    /// By node, the step until which operations wait for it.
+    /// For each node, the step until which its incoming operations are queued.
     var busyUntil: [Int] = []
     var absent: [Int] = []
     var stale: [Int] = []
-    /// The longest time in calm that a renewing instance was absent, or a stopped one present, in seconds.
+    /// The longest time, in seconds and without faults, that a renewing instance was absent or a stopped one was
+    /// present.
     private(set) var worstAbsence = 0.0
     private(set) var worstStaleness = 0.0
-    /// How far the clocks of two nodes differ at most, in seconds.
+    /// The largest difference between two nodes' clocks, in seconds.
     private(set) var clockSpread = 0.0
 
     init(seed: UInt64, fault: LeaseModelFault? = nil, hasReplays: Bool = false) throws {
@@ -115,7 +115,7 @@ final class LeaseModel {
         node.keeper = LeaseKeeper(LeaseKeeperSettings(node: node.name))
     }
 
-    // MARK: One run
+    // MARK: Running
 
     func run() throws {
         for step in 1...Self.steps {
@@ -130,13 +130,13 @@ final class LeaseModel {
             for index in nodes.indices where nodes[index].isUp { try tick(index) }
             measure()
         }
-        // What is on its way in the last second is no difference.
+        // Sync fully, so that operations still in flight do not count as differences.
         for _ in 0..<2 {
             for from in nodes.indices { for to in nodes.indices where to != from { try sync(from: from, to: to) } }
         }
     }
 
-    /// Whether all nodes show the same in the end.
+    /// Returns whether all nodes have the same entries.
     func isEqual() -> Bool {
         let visible = nodes.map { node in
             node.registry.range(namespace: .default, lower: [], upper: nil).entries.map {
@@ -205,7 +205,7 @@ final class LeaseModel {
         var due = wire.filter { !waits($0) }
         wire = wire.filter(waits)
         due.removeAll { !reaches($0.from, $0.to) }
-        // What came while a node was busy it takes over at once.
+        // A busy node merges its queued operations as one batch.
         for index in nodes.indices where busyUntil[index] == now {
             let operations = due.compactMap { $0.to == index ? $0.content.operation : nil }
             guard operations.count > 1 else { continue }
@@ -245,7 +245,8 @@ final class LeaseModel {
         }
     }
 
-    /// Clients renew every 10 s, at their own node or at any other on its side, and register again when told to.
+    /// Clients renew every 10 s at their own node or another reachable one, and register again if the instance is not
+    /// found.
     private func heartbeats() throws {
         for index in instances.indices {
             if random.below(700) == 0, now < Self.steps - 600 {
@@ -273,7 +274,7 @@ final class LeaseModel {
         let before = registry.revision
         do {
             try registry.renew(namespace: .default, id: "i\(instance)")
-            // Without a home to tell, the node may have become it.
+            // The node may have become the owner, which is a write to replicate.
             for batch in try registry.changes(after: before) { pass(batch.changes, from: index) }
         } catch .notFound {
             let attributes = InstanceAttributes(
@@ -288,7 +289,7 @@ final class LeaseModel {
         }
     }
 
-    // MARK: Keepers
+    // MARK: Lease managers
 
     private func tick(_ index: Int) throws {
         let registry = nodes[index].registry
@@ -336,7 +337,7 @@ final class LeaseModel {
         }
     }
 
-    /// Tells the others what a node did itself.
+    /// Sends a node's local changes to its peers.
     private func pass(_ changes: [Change], from index: Int) {
         let registry = nodes[index].registry
         for change in changes where change.version.origin == registry.origin {
@@ -349,7 +350,7 @@ final class LeaseModel {
         if random.below(100) >= lossPercent { wire.append((now + random.below(2), from, to, content)) }
     }
 
-    // MARK: Truth
+    // MARK: Measuring
 
     private func measure() {
         let isCalm =

@@ -1,15 +1,16 @@
 import RegdnsTestKit
 import Testing
 
-/// Leases of a cluster under random faults: who renews stays, who stopped goes, all agree in the end.
+/// Checks under random faults that renewed leases survive, abandoned ones expire and all nodes converge.
 @Suite(.serialized)
 struct LeaseModelPropertyTests {
-    /// Seconds in calm that a renewing instance may be absent at a node.
+    /// How many seconds a renewing instance may be absent from a node while there are no faults.
     static let absenceMax = 2.0
-    /// Seconds in calm after which a stopped one is gone: its lease, the grace, and what passing on takes.
+    /// How many seconds a stopped instance may remain while there are no faults: the lease, the grace period and
+    /// replication.
     static let stalenessMax = 50.0
-    /// The same when heartbeats are recorded and sent again: they count for twice the lease, by clocks that differ, and
-    /// the last one gives the lease its whole length.
+    /// The same limit with replayed heartbeats. They are accepted for twice the lease duration plus the clock skew, and
+    /// the last one renews the lease in full.
     private static func replayedStalenessMax(clockSpread: Double) -> Double {
         let passingOn = 3.0
         return 3 * Double(LeaseModel.lease) / 1000 + clockSpread + passingOn
@@ -22,7 +23,7 @@ struct LeaseModelPropertyTests {
         return model.isEqual() ? nil : "nodes differ in the end"
     }
 
-    @Test("who renews stays, who stopped goes, all nodes agree")
+    @Test("Renewed leases survive, abandoned ones expire and all nodes converge")
     func rules() throws {
         var seeds = SeededRandom(test: "lease model")
         var (absence, staleness, batches) = (0.0, 0.0, 0)
@@ -41,7 +42,7 @@ struct LeaseModelPropertyTests {
         print("lease model: \(batches) batches, absent at most \(absence) s, present at most \(staleness) s")
     }
 
-    @Test("recorded heartbeats count longer where the sender's clock is ahead, and end")
+    @Test("Replayed heartbeats from a fast clock extend a lease only for a limited time")
     func replaysWithClocksApart() throws {
         let model = try LeaseModel(seed: 1_875_732_447_697_472_644, hasReplays: true)
         try model.run()
@@ -49,7 +50,7 @@ struct LeaseModelPropertyTests {
         #expect(Self.failure(of: model) == nil)
     }
 
-    @Test("every planted fault is found", arguments: LeaseModelFault.allCases)
+    @Test("Every planted bug is detected", arguments: LeaseModelFault.allCases)
     func plantedFaults(fault: LeaseModelFault) throws {
         for seed in 0..<UInt64(30) {
             let broken = try LeaseModel(seed: seed, fault: fault, hasReplays: fault == .oldBatchesCount)

@@ -3,9 +3,9 @@ import NIOCore
 import Replication
 import Testing
 
-@Suite("The application's streams")
+@Suite("Application streams")
 struct OwnStreamTests {
-    @Test("One question, one answer", arguments: GossipNodeTests.Wrapping.allCases)
+    @Test("A request receives its response", arguments: GossipNodeTests.Wrapping.allCases)
     func request(wrapping: GossipNodeTests.Wrapping) async throws {
         try await withCluster(of: 2, wrapping.apply) { nodes in
             let question = [UInt8](0...255) + [UInt8](repeating: 3, count: 100_000)
@@ -14,7 +14,7 @@ struct OwnStreamTests {
         }
     }
 
-    @Test("Frames go both ways, more than buffers hold", arguments: GossipNodeTests.Wrapping.allCases)
+    @Test("Frames larger than the socket buffers flow in both directions", arguments: GossipNodeTests.Wrapping.allCases)
     func frames(wrapping: GossipNodeTests.Wrapping) async throws {
         try await withCluster(of: 2, wrapping.apply) { nodes in
             let count = 64
@@ -49,7 +49,7 @@ struct OwnStreamTests {
         }
     }
 
-    @Test("A frame right behind the first message is not lost")
+    @Test("A frame immediately after the first message is not lost")
     func behind() async throws {
         let node = try await TestNode.start("target") { $0.compresses = false }
         let heard = try await RawPeer.ask(
@@ -60,7 +60,7 @@ struct OwnStreamTests {
         await node.node.shutdown()
     }
 
-    @Test("More streams than taken are refused, and room comes back")
+    @Test("Streams beyond the limit are rejected until one closes")
     func bound() async throws {
         try await withCluster(of: 2) {
             $0.limits.ownStreams = 1
@@ -80,7 +80,7 @@ struct OwnStreamTests {
         }
     }
 
-    @Test("Nobody there, or nobody who understands")
+    @Test("A request fails if the peer is gone or the node is stopped")
     func failures() async throws {
         let node = try await TestNode.start("alone")
         let gone = try await TestNode.start("gone")

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Replication
 
-/// Leases that are kept although they are over: when, for how long, and how they end after all.
+/// Tests when overdue leases are preserved, for how long, and how they finally expire.
 struct PreservationTests {
     private static func keeper(_ members: [String] = ["a", "b", "c"], node: String? = nil) -> LeaseKeeper {
         LeaseKeeperTests.keeper(members, node: node ?? members[0], preservation: Preservation())
@@ -15,18 +15,18 @@ struct PreservationTests {
         LeaseKeeperTests.due(ids, service: service, of: count)
     }
 
-    /// The leases that are to end.
+    /// Returns the leases that the effects expire.
     private static func ended(_ effects: [LeaseEffect]) -> [LeaseID] {
         effects.flatMap { effect in if case .expire(let ids, _) = effect { ids } else { [LeaseID]() } }
     }
 
-    @Test("when many own leases are over at once none ends; when few are, those do")
+    @Test("Owned leases are preserved when many are overdue, and expire when few are")
     func preservesOwn() {
         var keeper = Self.keeper()
         let many = LeaseEvent.due(Self.due(1...16), ownCount: 100)
         #expect(Self.ended(keeper.step(many, now: Self.moment(0))).isEmpty)
         #expect(keeper.counts.preserved == 16)
-        // Clients are back, but for two; a minute later they may go.
+        // All but two clients are back. Those two may expire after a minute.
         let few = LeaseEvent.due(Self.due(1...2), ownCount: 100)
         #expect(Self.ended(keeper.step(few, now: Self.moment(30_000))).isEmpty)
         #expect(Self.ended(keeper.step(few, now: Self.moment(61_000))) == [LeaseID(1), LeaseID(2)])
@@ -38,7 +38,7 @@ struct PreservationTests {
         #expect(Self.ended(small.step(five, now: Self.moment(0))) == (1...5).map { LeaseID($0) })
     }
 
-    @Test("after an hour preserved leases go, a share of a service a minute, never its last one")
+    @Test("After an hour, preserved leases expire at the per-service rate, except the last of a service")
     func preservedForLong() {
         var keeper = Self.keeper()
         let all = Self.due(1...1, service: "lonely", of: 1) + Self.due(2...41, service: "s", of: 40)
@@ -57,7 +57,7 @@ struct PreservationTests {
         #expect(Self.ended(small.step(.due(last, ownCount: 2), now: Self.moment(3_600_001))).isEmpty)
     }
 
-    @Test("of one service only a share ends within a minute")
+    @Test("Only a percentage of a service's instances expires per minute")
     func serviceRate() {
         var keeper = Self.keeper()
         let first = LeaseEvent.due(Self.due(1...60, service: "s", of: 100), ownCount: 1000)
@@ -67,7 +67,7 @@ struct PreservationTests {
         #expect(Self.ended(keeper.step(second, now: Self.moment(60_000))).count == 12)
     }
 
-    @Test("a lease with many instances of a service ends as one, and takes their part of the share")
+    @Test("A lease with several instances expires as a whole, and all of them count towards the rate")
     func instancesOfOneLease() {
         var keeper = Self.keeper()
         var leases = Self.due(1...4, service: "s", of: 20)
@@ -81,7 +81,7 @@ struct PreservationTests {
         #expect(Self.ended(other.step(long, now: Self.moment(0))) == [LeaseID(1)])
     }
 
-    @Test("what is kept is told once, and does not lapse again when it comes up again")
+    @Test("A lease is marked and counted as preserved only once")
     func keptOnce() {
         var keeper = Self.keeper()
         var leases = Self.due(1...7)
@@ -94,21 +94,21 @@ struct PreservationTests {
             #expect(keeper.step(event, now: Self.moment(time)).isEmpty)
         }
         #expect(keeper.counts.preserved == 7)
-        // Two of them are renewed: five are not many, whichever of them come up at this moment.
+        // Two leases are renewed. Five is below the threshold, whichever of them are due now.
         let five = LeaseEvent.due(Array(leases[..<2]), ownCount: 10, preservedCount: 5)
         #expect(keeper.step(five, now: Self.moment(300_000)) == [.expire([LeaseID(1), LeaseID(2)], of: "a")])
         #expect(!keeper.preserves)
     }
 
-    @Test("leases that come up one after the other do not end the pause")
+    @Test("Leases that come due one at a time do not end preservation")
     func staggered() {
         var keeper = Self.keeper()
-        // Twenty leases are over within a second, of which five are not many yet.
+        // Twenty leases become overdue within a second. The first five are below the threshold.
         for id in 1...20 as ClosedRange<Int64> {
             let event = LeaseEvent.due(Self.due(id...id), ownCount: 20, preservedCount: max(0, Int(id) - 6))
             #expect(Self.ended(keeper.step(event, now: Self.moment(id * 50))).isEmpty == (id > 5), "\(id)")
         }
-        // Each comes up again every second, by itself.
+        // Each one comes due again every second, separately.
         for second in 1...200 as ClosedRange<Int64> {
             for id in 6...20 as ClosedRange<Int64> {
                 var lease = Self.due(id...id)
@@ -119,7 +119,7 @@ struct PreservationTests {
         }
     }
 
-    @Test("clients that come back end the pause, also when nothing is over any more; the next one is a new one")
+    @Test("Preservation ends when clients return, even with nothing due, and the next one starts afresh")
     func pauseEnds() {
         var keeper = Self.keeper()
         _ = keeper.step(.due(Self.due(1...16), ownCount: 16), now: Self.moment(0))
@@ -134,7 +134,7 @@ struct PreservationTests {
         #expect(Self.ended(keeper.step(again, now: Self.moment(10_800_000))).count == 16)
     }
 
-    @Test("when many members go, their leases stay until members come back, or for an hour")
+    @Test("When many members disappear, their leases are preserved until members return or an hour passes")
     func preservesOrphans() {
         let members = (0..<10).map { "n\($0)" }
         var keeper = Self.keeper(members)
@@ -145,7 +145,7 @@ struct PreservationTests {
             Self.ended(keeper.end([("n9", due)], own: nil, now: time))
         }
         let ids = (1...3).map { LeaseID($0) }
-        // Long leases are over long after the members went.
+        // Long leases become overdue long after the members disappeared.
         for time in [1_000, 59_000, 600_000, 3_599_999] as [Int64] {
             #expect(end(&keeper, time).isEmpty)
         }
@@ -156,20 +156,20 @@ struct PreservationTests {
         _ = healed.step(.members(Array(members[..<7])), now: Self.moment(700_000))
         #expect(!healed.preserves)
         #expect(end(&healed, 700_000) == ids)
-        // Three of ten are not more than 30 %; nor are four that go one after the other.
+        // Three of ten do not exceed 30 %, and neither do four that disappear in different windows.
         var other = Self.keeper(members)
         _ = other.step(.members(Array(members[..<7])), now: Self.moment(0))
         #expect(end(&other, 1000) == ids)
         _ = other.step(.members(Array(members[..<6])), now: Self.moment(60_000))
         #expect(!other.preserves)
-        // One that goes twice is one.
+        // A member that disappears twice counts once.
         var flapping = Self.keeper(Array(members[..<5]))
         for time in 0..<4 {
             let count = time.isMultiple(of: 2) ? 4 : 5
             _ = flapping.step(.members(Array(members[..<count])), now: Self.moment(Int64(time) * 1_000))
         }
         #expect(!flapping.preserves)
-        // Alone: they stay, for an hour.
+        // A node that loses all peers preserves their leases for an hour.
         var alone = Self.keeper(["n0", "n9"])
         _ = alone.step(.members(["n0"]), now: Self.moment(0))
         #expect(end(&alone, 1000).isEmpty)
@@ -177,7 +177,7 @@ struct PreservationTests {
         #expect(end(&alone, 3_700_000) == ids)
     }
 
-    @Test("a home that comes back counts again: nothing of it is preserved here any more")
+    @Test("A successor stops preserving an owner's leases when the owner returns")
     func homeBack() throws {
         let steward = try #require(Rendezvous.steward(of: "d", among: ["a", "b"]))
         var keeper = Self.keeper(["a", "b", "d"], node: steward)
@@ -186,12 +186,12 @@ struct PreservationTests {
         #expect(keeper.step(.tick, now: Self.moment(11_000), leases).contains(.preserve([LeaseID(1)], of: "d")))
         var anotherTime = keeper
         #expect(keeper.step(.members(["a", "b", "d"]), now: Self.moment(11_100)) == [.endPreserving(of: "d")])
-        // Nor when others have ended or adopted it.
+        // It also stops when other nodes have expired or adopted the leases.
         #expect(anotherTime.step(.members(["a", "b"]), now: Self.moment(11_100)) == [.endPreserving(of: "d")])
         #expect(anotherTime.step(.members(["a", "b"]), now: Self.moment(11_200)).isEmpty)
     }
 
-    @Test("a node marks what it keeps, answers with the mark, and drops it when the lease is renewed or ends")
+    @Test("Preserved leases are marked in the registry, and renewal clears the mark")
     func marks() throws {
         let net = try ReplicatorNet(count: 1) { $0.preservation = Preservation() }
         let registry = net.registry(0)

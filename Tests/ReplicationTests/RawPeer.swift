@@ -2,7 +2,7 @@ import Memberlist
 import NIOCore
 import NIOPosix
 
-/// A connection that says what a test wants, whole or in pieces, and hears what comes.
+/// A raw TCP client that sends arbitrary bytes, optionally in chunks.
 struct RawPeer: Sendable {
     let channel: NIOAsyncChannel<ByteBuffer, ByteBuffer>
 
@@ -19,7 +19,7 @@ struct RawPeer: Sendable {
         return RawPeer(channel: channel)
     }
 
-    /// Sends the pieces, closes its own half if wanted, and returns all that came until the other side closed.
+    /// Sends the chunks, optionally half-closes, and returns everything received until the peer closes.
     func say(_ pieces: [[UInt8]], closing: Bool = false, pause: Duration? = nil) async throws -> [UInt8] {
         try await within(.seconds(15), "the other side's end") {
             try await channel.executeThenClose { inbound, outbound in
@@ -27,7 +27,7 @@ struct RawPeer: Sendable {
                     do {
                         try await outbound.write(ByteBuffer(bytes: piece))
                     } catch {
-                        // It has closed; what it said before counts.
+                        // The peer has closed. Still read what it sent.
                         break
                     }
                     if let pause { try await Task.sleep(for: pause) }
@@ -37,14 +37,14 @@ struct RawPeer: Sendable {
                 do {
                     for try await buffer in inbound { heard += buffer.readableBytesView }
                 } catch is IOError {
-                    // A reset is an end too.
+                    // A connection reset also counts as closed.
                 }
                 return heard
             }
         }
     }
 
-    /// One question on a connection of its own.
+    /// Sends one request on a new connection.
     static func ask(
         _ address: GossipAddress, _ pieces: [[UInt8]], closing: Bool = false, pause: Duration? = nil
     ) async throws -> [UInt8] {

@@ -4,13 +4,13 @@ import Testing
 
 @testable import Replication
 
-/// The bytes of registrations within frames.
+/// Tests the encoding of registrations in frames.
 struct RegistrationFrameTests {
-    /// Everything before the registration of an operation: tables, head, version, namespace, key.
+    /// The frame up to the registration: tables, flags, version, namespace and key.
     private static let head =
         "d01001 01 0700000000000000 01 07 64656661756c74 01 40 00 05 0100ab0000000000 00 01 61"
 
-    /// Flags, host, port, priority, weight, strip, TTL, text, group; then what an instance has.
+    /// Flags, host, port, priority, weight, strip, TTL, text and group, followed by the instance attributes.
     private static let vectors: [(String, Registration)] = [
         ("00 00 00 00 00 00 00 00 00", Registration(host: .none)),
         ("00 01 0a000001 a001 00 00 00 ffffffff0f 00 00", Registration(host: .ipv4(0x0a00_0001), port: 80, ttl: .max)),
@@ -36,7 +36,7 @@ struct RegistrationFrameTests {
         ),
     ]
 
-    @Test("registrations have these bytes, and no shorter ones", arguments: vectors.indices)
+    @Test("Registrations match their test vectors, and truncated ones are rejected", arguments: vectors.indices)
     func vector(index: Int) throws {
         let (hex, registration) = Self.vectors[index]
         let frame = Frame(
@@ -56,7 +56,7 @@ struct RegistrationFrameTests {
     }
 
     @Test(
-        "what is no registration is refused",
+        "Invalid registrations are rejected",
         arguments: [
             "10 00 00 00 00 00 00 00 00", "04 00 00 00 00 00 00 00 00", "08 00 00 00 00 00 00 00 00",
             "00 04 00 00 00 00 00 00 00", "00 00 00 00 00 00 8080808010 00 00",

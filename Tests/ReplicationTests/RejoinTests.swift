@@ -7,7 +7,7 @@ import Testing
 
 /// Nodes that meet after a long time without a sync.
 struct RejoinTests {
-    /// Lets days pass while no node sees another, then brings all of them together.
+    /// Isolates every node for some days, then reconnects them.
     private func isolate(_ net: ReplicatorNet, days: Int, meanwhile: () throws -> Void = {}) throws {
         #expect(try net.run(atMost: 5_000) { net.areEqual } != nil)
         try net.run(milliseconds: 3_000)
@@ -20,7 +20,7 @@ struct RejoinTests {
         for number in net.nodes.indices { net.set(number, isUp: true) }
     }
 
-    @Test("nothing is lost when old nodes meet each other or an empty node", arguments: [2, 31, 400])
+    @Test("No entries are lost when long-isolated nodes meet each other or an empty node", arguments: [2, 31, 400])
     func keepsEverything(days: Int) throws {
         let net = try ReplicatorNet(count: 2)
         try net.put("permanent", at: 0, lease: .permanent)
@@ -31,12 +31,12 @@ struct RejoinTests {
         try net.run(milliseconds: 5_000)
         #expect(net.areEqual)
         #expect(net.shows("permanent", at: 2) && net.shows("suspended", at: 2))
-        // The tombstone of the suspended entry would be gone after a day.
+        // The tombstone of the suspended entry would have expired after a day.
         #expect(net[0].replicator.lastRejoin?.mayReviveEntries == true)
         #expect(!net[0].replicator.isRejoining)
     }
 
-    @Test("a granted lease ends when its last key is discarded, so that its client registers again")
+    @Test("A granted lease is removed when its last key is discarded, so that its client registers again")
     func endsGrantedLease() throws {
         let net = try ReplicatorNet(count: 2)
         let lease = try net.registry(0).grantLease(id: nil, milliseconds: 30_000).id
@@ -47,7 +47,7 @@ struct RejoinTests {
         #expect(!net.shows("a", at: 0) && net.registry(0).lease(lease) == nil)
     }
 
-    @Test("an old node discards what a peer has deleted, once a copy is saved", arguments: [0, 1], [31, 40])
+    @Test("A long-isolated node discards entries that a peer deleted, once a copy is saved", arguments: [0, 1], [31, 40])
     func discardsDeleted(old: Int, days: Int) throws {
         let net = try ReplicatorNet(count: 2)
         let canSave = Atomic(false)

@@ -9,7 +9,7 @@ import Testing
 
 @testable import Replication
 
-/// A registry that replicates on real sockets.
+/// A registry that replicates over real sockets.
 private struct ReplicatedNode: Sendable {
     let registry: Registry
     let service: ReplicationService
@@ -63,7 +63,7 @@ private struct ReplicatedNode: Sendable {
 /// Holds the store during a merge for ten seconds of a virtual clock, which blocks the replicator's tick.
 private final class SlowMerge: RegistryObserver {
     let clock = VirtualClock()
-    /// Whether the DNS could serve the whole time; nil before the merge.
+    /// Whether DNS could serve throughout the merge. Nil before the merge.
     let keptServing = Mutex<Bool?>(nil)
     private let deadline = Atomic<Int64>(0)
     private let extended = DispatchSemaphore(value: 0)
@@ -86,7 +86,7 @@ private final class SlowMerge: RegistryObserver {
     }
 }
 
-@Suite("Replication on real sockets", .serialized)
+@Suite("ReplicationService", .serialized)
 struct ReplicationServiceTests {
     @Test("A long merge is not a stall and does not interrupt DNS")
     func longMerge() async throws {
@@ -112,7 +112,7 @@ struct ReplicationServiceTests {
         for node in [first, second] { await node.stop() }
     }
 
-    @Test("Three nodes have what each of them takes, and go on without one", arguments: [true, false])
+    @Test("Three nodes replicate writes and continue when one leaves", arguments: [true, false])
     func three(isSealed: Bool) async throws {
         let key = isSealed ? GossipKey(octets: [UInt8](repeating: 7, count: 32)) : nil
         let first = try await ReplicatedNode.start("n1", expectsPeers: false, key: key)
@@ -133,7 +133,7 @@ struct ReplicationServiceTests {
         for node in nodes {
             try await node.wait("has the new ones") { node in (0..<3).allSatisfy { node.shows("i\($0)") } }
         }
-        // A heartbeat anywhere.
+        // Any node accepts the heartbeat.
         try nodes[2].registry.renew(namespace: .default, id: "i0")
         try nodes[1].registry.apply([
             .delete(namespace: .default, key: first.registry.layout.primaryKey(service: "s", id: "i0"))
@@ -151,7 +151,7 @@ struct ReplicationServiceTests {
         for node in nodes.dropFirst() { await node.stop() }
     }
 
-    @Test("Who has this node's name at another address is found out by asking there")
+    @Test("A name claim is resolved by contacting the claiming address")
     func namesakes() async throws {
         let first = try await ReplicatedNode.start("n1", expectsPeers: false, key: nil)
         let own = try await ReplicatedNode.start("n2", expectsPeers: false, key: nil)
@@ -177,7 +177,7 @@ struct ReplicationServiceTests {
         await foreign.node.shutdown()
     }
 
-    @Test("A member that is no regdns is left alone")
+    @Test("A member that is not a regdns node is not a replication peer")
     func foreign() async throws {
         let own = try await ReplicatedNode.start("n1", expectsPeers: false, key: nil)
         let other = try await TestNode.start("plain")

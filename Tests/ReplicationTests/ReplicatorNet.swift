@@ -4,7 +4,8 @@ import RegistryStore
 
 @testable import Replication
 
-/// Replicators in virtual time: messages take a step or two and may be lost, pulls take some steps and are whole.
+/// A cluster of replicators in virtual time. Messages take one or two steps and may be lost. Pulls take a few steps and
+/// are atomic.
 final class ReplicatorNet {
     static let step: Int64 = 50
 
@@ -12,7 +13,7 @@ final class ReplicatorNet {
         let clock: VirtualClock
         let registry: Registry
         var replicator: Replicator
-        /// Whether the others see it.
+        /// Whether the node is reachable.
         var isUp = true
     }
 
@@ -58,7 +59,7 @@ final class ReplicatorNet {
 
     func registry(_ number: Int) -> Registry { nodes[number].registry }
 
-    /// Brings a node in or out of sight of the others, and of itself.
+    /// Connects or isolates a node, and updates every node's peers.
     func set(_ number: Int, isUp: Bool) {
         nodes[number].isUp = isUp
         tellPeers()
@@ -124,7 +125,7 @@ final class ReplicatorNet {
         for _ in 0..<(milliseconds / Self.step) { try step() }
     }
 
-    /// Lets time pass for all but one node, whose process stands still; messages to it are lost.
+    /// Runs the cluster while one node is stalled. Messages to that node are lost.
     func run(milliseconds: Int64, without paused: Int, doing: () throws -> Void) throws {
         self.paused = paused
         defer { self.paused = nil }
@@ -132,12 +133,12 @@ final class ReplicatorNet {
         try run(milliseconds: milliseconds)
     }
 
-    /// Cuts a node off, without anybody having noticed yet.
+    /// Isolates a node without updating anyone's peers.
     func hide(_ number: Int) { nodes[number].isUp = false }
 
     /// Runs until a condition holds.
     ///
-    /// - Returns: after how many milliseconds; nil when it did not within `limit`.
+    /// - Returns: The elapsed milliseconds, or nil if `limit` is reached first.
     func run(atMost limit: Int64, until holds: () -> Bool) throws -> Int64? {
         let start = now
         while !holds() {

@@ -4,9 +4,9 @@ import Testing
 
 @testable import Replication
 
-@Suite("A replicator")
+@Suite("Replicator")
 struct ReplicatorTests {
-    @Test("A write, a change and a removal at one node come to all within a second", arguments: [2, 3, 5, 16, 64])
+    @Test("A write, an update and a delete reach all nodes within a second", arguments: [2, 3, 5, 16, 64])
     func spreads(count: Int) throws {
         let net = try ReplicatorNet(count: count)
         try net.run(milliseconds: 500)
@@ -24,7 +24,7 @@ struct ReplicatorTests {
         #expect(net.areEqual)
     }
 
-    @Test("After a standstill a node vouches for nothing until it has what another one has, or nobody answers")
+    @Test("After a stall, a node does not serve until it has synced with a peer or no peer responds")
     func standstill() throws {
         for isCut in [false, true] {
             let net = try ReplicatorNet(count: 3)
@@ -42,7 +42,7 @@ struct ReplicatorTests {
         }
     }
 
-    @Test("What packets lose is found and asked for", arguments: [10, 30, 60])
+    @Test("Anti-entropy recovers operations from lost packets", arguments: [10, 30, 60])
     func loss(percent: Int) throws {
         let net = try ReplicatorNet(count: 16, seed: 5)
         net.lossPercent = percent
@@ -53,7 +53,7 @@ struct ReplicatorTests {
         for node in 0..<16 { for number in 0..<40 { #expect(net.shows("i\(number)", at: node)) } }
     }
 
-    @Test("A burst beyond the allowance comes by other ways")
+    @Test("A burst above the announcement rate limit is replicated by pulls")
     func burst() throws {
         let net = try ReplicatorNet(count: 5)
         try net.run(milliseconds: 500)
@@ -62,12 +62,12 @@ struct ReplicatorTests {
         let seen = try net.run(atMost: 5_000) { net.areEqual && net.shows("i2999", at: 4) }
         #expect(seen != nil)
         let perSecond = (net.messageBytes - before) * 1_000 / Int(max(seen ?? 1, 1_000))
-        // Five nodes with 64 KiB each, one second of it saved up, and digests.
+        // Five nodes at 64 KiB/s each, plus one second of burst and the digests.
         #expect(perSecond < 5 * 2 * 65_536 + 100_000)
         #expect(net.pulls > 0)
     }
 
-    @Test("A value too long for a packet comes as well")
+    @Test("A value too large for a packet is still replicated")
     func long() throws {
         let net = try ReplicatorNet(count: 3)
         try net.run(milliseconds: 500)
@@ -77,7 +77,7 @@ struct ReplicatorTests {
         #expect(net[0].replicator.counters.announcementsTooLong == 1)
     }
 
-    @Test("When nothing happens, little is said")
+    @Test("An idle cluster sends little traffic")
     func idle() throws {
         let net = try ReplicatorNet(count: 8)
         for number in 0..<8 { try net.put("i\(number)", at: number, lease: .permanent) }
@@ -90,7 +90,7 @@ struct ReplicatorTests {
         #expect(net.messageBytes > before)
     }
 
-    @Test("A lone node is ready at once, one that expects others after ten seconds, with a minimum never")
+    @Test("A lone node is ready immediately, after 10 s if it expects peers, and never if it requires some")
     func solo() throws {
         let net = try ReplicatorNet(count: 1)
         #expect(net[0].replicator.phase == .ready)
@@ -104,7 +104,7 @@ struct ReplicatorTests {
         #expect(net[bound].replicator.notReady?.contains("0 of 1 required peers") == true)
     }
 
-    @Test("A new node is ready once it has what two others have")
+    @Test("A new node becomes ready after syncing with two peers")
     func bootstrap() throws {
         let net = try ReplicatorNet(count: 2)
         for number in 0..<2_000 { try net.put("i\(number)", at: number % 2) }
@@ -118,7 +118,7 @@ struct ReplicatorTests {
         #expect(net.pulls >= 2)
     }
 
-    @Test("A node that has nothing takes over at once what a peer has, and nothing that is told meanwhile")
+    @Test("An empty node starts pulling immediately and ignores announcements until the pull completes")
     func filling() throws {
         let net = try ReplicatorNet(count: 1)
         let new = net.add(expectsPeers: true)
@@ -139,7 +139,7 @@ struct ReplicatorTests {
     }
 
     @Test(
-        "New nodes that come together do not take each other's nothing for everything",
+        "New nodes that join together do not become ready by syncing only with each other",
         arguments: 1...8 as ClosedRange<UInt64>)
     func together(seed: UInt64) throws {
         let net = try ReplicatorNet(count: 1, seed: seed)
@@ -157,7 +157,7 @@ struct ReplicatorTests {
         #expect(new.allSatisfy { net[$0].replicator.phase == .ready })
     }
 
-    @Test("A heartbeat at another node keeps a lease, and without heartbeats it ends everywhere")
+    @Test("Heartbeats at another node renew a lease, and without them it expires on all nodes")
     func leases() throws {
         let net = try ReplicatorNet(count: 3)
         try net.run(milliseconds: 500)
@@ -173,7 +173,7 @@ struct ReplicatorTests {
         #expect(net.areEqual)
     }
 
-    @Test("The leases of a node that is gone are counted by another one")
+    @Test("Another node takes over the leases of a failed node")
     func steward() throws {
         let net = try ReplicatorNet(count: 3)
         try net.run(milliseconds: 500)
@@ -192,7 +192,7 @@ struct ReplicatorTests {
         #expect(net.areEqual && net.shows("kept", at: 0) && !net.shows("lost", at: 0))
     }
 
-    @Test("A node whose clock is off by more than five seconds writes nothing until it is set right")
+    @Test("A node with more than five seconds of clock skew rejects writes until its clock is corrected")
     func fence() throws {
         let net = try ReplicatorNet(count: 3)
         try net.run(milliseconds: 5_000)
@@ -211,7 +211,7 @@ struct ReplicatorTests {
         #expect(net.areEqual)
     }
 
-    @Test("After a split both sides have everything")
+    @Test("Both sides converge after a network partition")
     func split() throws {
         let net = try ReplicatorNet(count: 2)
         try net.run(milliseconds: 500)
@@ -228,7 +228,7 @@ struct ReplicatorTests {
         for node in 0..<2 { for id in ["left", "right", "both"] { #expect(net.shows(id, at: node)) } }
     }
 
-    @Test("Who left and meets others again has what they have before it is ready, and ends nothing of theirs meanwhile")
+    @Test("A node that left does not expire other nodes' leases, and syncs before becoming ready again")
     func comesBack() throws {
         let net = try ReplicatorNet(count: 3)
         try net.run(milliseconds: 500)
@@ -242,7 +242,7 @@ struct ReplicatorTests {
         for id in ["new0", "new1"] { try net.put(id, at: 1, lease: .permanent) }
         try net.delete("removed", at: 2)
         try net.put("alone", at: 0)
-        // Longer than any lease and its grace.
+        // Longer than any lease plus its grace period.
         for _ in 0..<12 {
             for id in ["mine", "alone"] { try net.registry(0).renew(namespace: .default, id: id) }
             try net.registry(1).renew(namespace: .default, id: "renewed")
@@ -266,13 +266,13 @@ struct ReplicatorTests {
             for id in ["mine", "alone", "renewed"] { #expect(net.shows(id, at: node), "\(id) at \(node)") }
         }
         #expect(net.areEqual)
-        // Another member that comes and goes later makes nobody unready.
+        // Later membership changes do not affect readiness.
         net.set(2, isUp: false)
         net.set(2, isUp: true)
         #expect(net[0].replicator.phase == .ready)
     }
 
-    @Test("Who left and finds nobody stays as it is; with a minimum of peers it waits for them")
+    @Test("A node that left stays ready while alone, and waits for the minimum number of peers on rejoining")
     func comesBackTooFew() throws {
         let net = try ReplicatorNet(count: 3) { $0.minPeers = 2 }
         #expect(try net.run(atMost: 3_000) { (0..<3).allSatisfy { net[$0].replicator.phase == .ready } } != nil)
@@ -288,7 +288,7 @@ struct ReplicatorTests {
         #expect(try net.run(atMost: 5_000) { net[0].replicator.phase == .ready } != nil)
     }
 
-    @Test("Rubbish, strangers and kinds of later versions are counted and do nothing")
+    @Test("Malformed frames, unknown senders and unknown kinds are counted and ignored")
     func strangers() throws {
         let net = try ReplicatorNet(count: 2)
         let digest = DigestFrame(clock: 0, summary: ReplicaSummary(context: 1, entries: 1))

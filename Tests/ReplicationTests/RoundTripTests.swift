@@ -4,12 +4,12 @@ import Testing
 @testable import Memberlist
 @testable import Replication
 
-@Suite("Round trips of pings by packet")
+@Suite("RoundTrips")
 struct RoundTripTests {
     private let peer = GossipAddress(127, 0, 0, 1, port: 7_946)
     private let start = NIODeadline.uptimeNanoseconds(1_000_000_000)
 
-    /// A ping as the core has it sent: among other messages, encoded.
+    /// Returns a packet like the core's, with an encoded ping next to another message.
     private func packet(_ sequence: UInt32, to name: NodeName = "peer", at address: GossipAddress) -> OutgoingPacket {
         let ping = Ping(sequence: sequence, node: name).encoded
         return OutgoingPacket(
@@ -17,7 +17,7 @@ struct RoundTripTests {
             room: 0)
     }
 
-    @Test("From the ping to its ack; of two, the last one counts")
+    @Test("The time from ping to ack is measured, and the latest ack wins")
     func measured() {
         var trips = RoundTrips()
         trips.send(packet(1, at: peer), now: start)
@@ -28,7 +28,7 @@ struct RoundTripTests {
         #expect(trips.last["peer"] == .milliseconds(15))
     }
 
-    @Test("Acks that nobody asked for, that come twice, or from another address say nothing")
+    @Test("Unsolicited acks, duplicate acks and acks from another address are ignored")
     func foreign() {
         var trips = RoundTrips()
         trips.send(packet(1, at: peer), now: start)
@@ -41,7 +41,7 @@ struct RoundTripTests {
         #expect(trips.last == ["peer": .milliseconds(3)])
     }
 
-    @Test("Lost pings are forgotten at the bound, and so are those who are no members")
+    @Test("Lost pings are evicted at the limit, and former members are forgotten")
     func bounds() {
         var trips = RoundTrips()
         for sequence in 1...UInt32(RoundTrips.pingsMax + 1) { trips.send(packet(sequence, at: peer), now: start) }

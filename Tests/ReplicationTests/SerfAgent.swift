@@ -3,7 +3,7 @@ import Memberlist
 import RegdnsTestKit
 import Replication
 
-/// A real serf agent on loopback; killed when the test lets go of it.
+/// A real serf agent on loopback, which is killed on deinit.
 final class SerfAgent: Sendable {
     static let program = "/usr/bin/serf"
     private static let environment = ["PATH": "/usr/bin:/bin", "HOME": "/nonexistent"]
@@ -39,7 +39,7 @@ final class SerfAgent: Sendable {
 
     deinit { process.signal(SIGKILL) }
 
-    /// Runs one of its commands against it.
+    /// Runs a serf subcommand against this agent.
     @discardableResult
     func run(_ command: String, _ arguments: String...) async throws -> ChildProcess.Ended {
         try await ChildProcess(
@@ -52,7 +52,7 @@ final class SerfAgent: Sendable {
         return try JSONDecoder().decode(Members.self, from: Data(ended.output.utf8)).members
     }
 
-    /// Asks it until its view is as wanted.
+    /// Polls the agent until its member list satisfies the condition.
     func wait(
         _ what: String, within patience: Duration = .seconds(50), until isThere: @escaping @Sendable ([Seen]) -> Bool
     ) async throws {

@@ -6,15 +6,15 @@ import RegdnsTestKit
 import Replication
 import Testing
 
-/// Clusters of real serf agents and of our nodes, in serf's dialect and with serf's timers, but that our
-/// nodes exchange whole views more often, so that what gossip misses does not take half a minute.
-@Suite("Beside serf's agents")
+/// Tests mixed clusters of real serf agents and regdns nodes, with serf's dialect and timers. The regdns nodes
+/// push/pull more often, so that missed gossip does not take 30 s to repair.
+@Suite("serf interoperability")
 struct SerfTests {
     static let key = GossipKey(octets: [UInt8](0..<32))
     static let nextKey = GossipKey(octets: [UInt8](repeating: 0x5a, count: 32))
 
-    /// Both clusters at a time, since most of it is waiting.
-    @Test("Joins both ways, pauses, kills, leaves, metadata, keys: plain and sealed")
+    /// Runs both clusters concurrently, because most of the time is spent waiting.
+    @Test("Joins, pauses, kills, leaves, metadata and key rotation work with and without encryption")
     func interoperation() async throws {
         let (key, nextKey) = (try #require(Self.key), try #require(Self.nextKey))
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -25,7 +25,7 @@ struct SerfTests {
     }
 }
 
-/// serf's metadata: ff, then a map of texts (msgpack).
+/// Encodes serf metadata: `ff` followed by a msgpack map of strings.
 private func tags(_ tags: [(String, String)]) -> [UInt8] {
     func text(_ text: String) -> [UInt8] { [0xa0 | UInt8(text.utf8.count)] + text.utf8 }
     return tags.reduce(into: [0xff, 0x80 | UInt8(tags.count)]) { $0 += text($1.0) + text($1.1) }
@@ -36,17 +36,17 @@ private struct Scenario: Sendable {
     let nextKey: GossipKey?
 
     struct Cluster: Sendable {
-        /// Gossip misses one in a hundred here, and the agents' whole views that repair it go round every 30 s.
+        /// Gossip misses about one delivery in a hundred here, and the agents' push/pull repairs that only every 30 s.
         static let patience = Duration.seconds(50)
 
         let agents: [SerfAgent]
         let nodes: [TestNode]
-        /// The thread of the last node alone, which a test may stop.
+        /// The last node's dedicated event loop, which a test can block.
         let paused: any EventLoop
 
         var names: [String] { agents.map(\.name) + nodes.map { "\($0.name)" } }
 
-        /// Waits until all that are left see a member so.
+        /// Waits until all remaining members see a member in this state.
         func all(see name: String, _ state: NodeState, but gone: [String] = []) async throws {
             let status = state == .dead ? "failed" : "\(state)"
             for agent in agents where !gone.contains(agent.name) { try await agent.wait(for: name, toBe: status) }
@@ -125,7 +125,7 @@ private struct Scenario: Sendable {
         }
     }
 
-    /// serf's commands change the agents, ours our nodes.
+    /// Rotates the key, with serf's commands on the agents and directly on the regdns nodes.
     private func rotate(_ cluster: Cluster) async throws {
         guard let key, let nextKey else { return }
         let steps: [(flag: String, change: KeyChain.Change)] = [
@@ -133,7 +133,8 @@ private struct Scenario: Sendable {
             ("-remove=\(key.base64)", .remove(.key(key))),
         ]
         for (number, step) in steps.enumerated() {
-            // Our nodes answer no queries of serf's, so that the command waits for them and says so; its agents obey.
+            // regdns nodes do not respond to serf queries, so the command reports only three responses. The agents
+            // still apply the change.
             let said = try await cluster.agents[0].run("keys", step.flag)
             for node in cluster.nodes { try await node.node.change(step.change) }
             #expect(said.output.contains("3/6") || said.errors.contains("3/6"), "\(said.output)\(said.errors)")
@@ -146,12 +147,12 @@ private struct Scenario: Sendable {
         }
         for node in cluster.nodes {
             #expect(try await node.node.keys().ring.keys == [nextKey])
-            // Joining again takes a stream under the new key.
+            // Joining again opens a stream with the new key.
             #expect(try await node.node.join([cluster.agents[1].address]) == [cluster.agents[1].address])
         }
     }
 
-    /// An agent and one of ours stand still for three seconds; both object to what is said of them.
+    /// Stalls one agent and one regdns node for three seconds. Both must refute the suspicion.
     private func pause(_ cluster: Cluster) async throws {
         let watchers = cluster.nodes.dropLast()
         var events: [AsyncStream<GossipEvent>] = []
@@ -178,14 +179,14 @@ private struct Scenario: Sendable {
         }
     }
 
-    /// kill -9, of ours by closing its sockets.
+    /// Kills an agent with SIGKILL, and a regdns node by closing its sockets.
     private func kill(_ cluster: Cluster) async throws {
         let gone = ["s2", "r2"]
         cluster.agents[1].process.signal(SIGKILL)
         await cluster.nodes[1].node.shutdown()
         for name in gone { try await cluster.all(see: name, .dead, but: gone) }
-        // By serf's word, which our nodes follow, and by ours, which serf's follow.
-        // Said until all have heard it: gossip alone may miss one.
+        // Force-leave from both implementations, each of which the other must honour. Repeat it, because gossip may
+        // miss a member.
         let told = Task {
             while !Task.isCancelled {
                 try await cluster.agents[0].run("force-leave", "s2")

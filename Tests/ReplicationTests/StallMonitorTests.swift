@@ -4,7 +4,7 @@ import Testing
 
 @testable import Replication
 
-@Suite("Stall monitor")
+@Suite("StallMonitor")
 struct StallMonitorTests {
     private final class Deadline: Sendable {
         let value = Atomic<Int64>(0)
@@ -38,7 +38,7 @@ struct StallMonitorTests {
         #expect(!isServing)
     }
 
-    @Test("After a stall only a tick that trusts the content resumes serving")
+    @Test("After a stall, serving resumes only after a tick that trusts the registry")
     func stalled() {
         let start = clock.now
         clock.advance(milliseconds: 2_001)

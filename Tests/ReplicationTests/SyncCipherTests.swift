@@ -5,7 +5,7 @@ import Testing
 
 @testable import Replication
 
-@Suite("Sync ciphers")
+@Suite("SyncCipher")
 struct SyncCipherTests {
     private static func greeting(_ number: UInt8, isSealed: Bool = true) throws -> SyncGreeting {
         let key = try X25519PrivateKey(SecretOctets([UInt8](repeating: number, count: 32)))
@@ -15,8 +15,8 @@ struct SyncCipherTests {
             nonce: (0..<16).map { 16 * (number - 1) + $0 }, privateKey: isSealed ? key : nil)
     }
 
-    /// Computed by Python's `cryptography` (X25519, HKDF, AESGCM) and a bitwise CRC: the first two records that say
-    /// "hello", of the dialler and of the answerer.
+    /// The first two records with the text "hello" in each direction, computed with Python's `cryptography` (X25519,
+    /// HKDF, AESGCM) and a bitwise CRC.
     static let records: [(isSealed: Bool, isDialler: Bool, records: [String])] = [
         (
             true, true,
@@ -30,7 +30,7 @@ struct SyncCipherTests {
         (false, false, ["68656c6c6f46589191", "68656c6c6f2e5bbd59"]),
     ]
 
-    @Test("Records are those that anybody computes", arguments: records)
+    @Test("Records match independently computed test vectors", arguments: records)
     func vectors(isSealed: Bool, isDialler: Bool, records: [String]) throws {
         let dialler = try Self.greeting(1, isSealed: isSealed)
         let answerer = try Self.greeting(2, isSealed: isSealed)
@@ -45,7 +45,7 @@ struct SyncCipherTests {
         }
     }
 
-    @Test("Any bit that is flipped, any cut, any other order is refused", arguments: [true, false])
+    @Test("Flipped bits, truncation, reordering and replay are rejected", arguments: [true, false])
     func damage(isSealed: Bool) throws {
         let (dialler, answerer) = (try Self.greeting(1, isSealed: isSealed), try Self.greeting(2, isSealed: isSealed))
         var sends = try dialler.agree(with: answerer.bytes, isDialler: true, label: []).sends
@@ -70,12 +70,12 @@ struct SyncCipherTests {
         var again = receives
         _ = try again.open(first)
         #expect(throws: SyncFailure.notAuthentic(record: 1)) { try again.open(first) }
-        // What one side sends is not what it gets.
+        // The two directions are protected differently.
         var own = try dialler.agree(with: answerer.bytes, isDialler: true, label: []).receives
         #expect(throws: SyncFailure.notAuthentic(record: 0)) { try own.open(first) }
     }
 
-    @Test("A hello that is changed on the way, or another label, gives other keys")
+    @Test("A modified hello or a different label yields different keys")
     func binding() throws {
         let (dialler, answerer) = (try Self.greeting(1), try Self.greeting(2))
         let record = try {
@@ -90,14 +90,14 @@ struct SyncCipherTests {
         }
     }
 
-    @Test("Hellos that do not go together are refused")
+    @Test("Incompatible hellos are rejected")
     func pairs() throws {
         let (sealed, plain) = (try Self.greeting(1), try Self.greeting(2, isSealed: false))
         #expect(throws: SyncFailure.plainRefused) {
             try sealed.agree(with: plain.bytes, isDialler: true, label: [])
         }
         #expect(throws: SyncFailure.badKey) { try plain.agree(with: sealed.bytes, isDialler: true, label: []) }
-        // A key that makes any secret zero.
+        // A low-order point, which makes every shared secret zero.
         var hello = sealed.hello
         hello.publicKey = [1] + [UInt8](repeating: 0, count: 31)
         #expect(throws: SyncFailure.badKey) {
@@ -109,7 +109,7 @@ struct SyncCipherTests {
         #expect(fresh[0].nonce != fresh[1].nonce && fresh[0].publicKey != fresh[1].publicKey)
     }
 
-    @Test("The checksum is Castagnoli's", arguments: [("123456789", 0xe306_9283), ("", 0), ("a", 0xc1d0_4330)])
+    @Test("The checksum is CRC-32C", arguments: [("123456789", 0xe306_9283), ("", 0), ("a", 0xc1d0_4330)])
     func checksum(text: String, value: UInt32) {
         var sum = CRC32C()
         sum.append(Array(text.utf8)[...])

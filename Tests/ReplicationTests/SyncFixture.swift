@@ -6,7 +6,7 @@ import Synchronization
 
 @testable import Replication
 
-/// What a node does with a peer's sync stream: as it should, or as a test wants.
+/// Serves inbound sync streams, either normally or with a handler supplied by the test.
 final class SyncApplication: GossipApplication {
     typealias Service = @Sendable (SyncStreams, GossipStream) async throws -> Void
 
@@ -15,7 +15,7 @@ final class SyncApplication: GossipApplication {
 
     init(_ sync: SyncStreams) { self.sync = sync }
 
-    /// nil: as it should.
+    /// Overrides the handler. Nil restores the normal one.
     func set(_ other: Service?) { service.withLock { $0 = other } }
 
     func serve(_ stream: GossipStream) async throws {
@@ -24,7 +24,7 @@ final class SyncApplication: GossipApplication {
     }
 }
 
-/// A node with a registry that it syncs.
+/// A gossip node with a registry and `SyncStreams`.
 struct SyncNode: Sendable {
     let node: GossipNode
     let registry: Registry
@@ -63,7 +63,7 @@ struct SyncNode: Sendable {
         return try await within(.seconds(60), "a sync") { try await sync.pull(from: address, isRepair: isRepair) }
     }
 
-    /// Why a pull fails; nil when it does not.
+    /// Pulls and returns the error, or nil on success.
     func failure(from other: SyncNode) async throws -> SyncFailure? {
         do {
             try await pull(from: other)
@@ -94,7 +94,7 @@ struct SyncNode: Sendable {
         try registry.apply(numbers.map { .delete(namespace: .default, key: Self.key($0)) })
     }
 
-    /// Keys with their versions.
+    /// The version of each key.
     var content: [[UInt8]: Version] {
         let entries = registry.range(namespace: .default, lower: [], upper: nil).entries
         return Dictionary(entries.map { ($0.key, $0.version) }) { first, _ in first }
@@ -108,7 +108,7 @@ struct SyncNode: Sendable {
     }
 }
 
-/// Starts nodes, lets the test have them, and shuts them down.
+/// Starts nodes, runs `body` and shuts them down.
 func withSyncNodes(
     _ count: Int, _ configure: (inout SyncNode.Options) -> Void = { _ in },
     _ body: ([SyncNode]) async throws -> Void
@@ -124,7 +124,7 @@ func withSyncNodes(
     for node in nodes { await node.node.shutdown() }
 }
 
-/// One end of a sync stream in the hands of a test.
+/// One end of a sync stream, driven by a test.
 struct SyncEnd {
     let stream: GossipStream
     var sends: SyncCipher
@@ -137,7 +137,7 @@ struct SyncEnd {
         records = stream.frames.makeAsyncIterator()
     }
 
-    /// Answers a peer's hello.
+    /// Responds to a peer's hello.
     static func answering(_ stream: GossipStream, _ sync: SyncStreams) async throws -> SyncEnd {
         let isSealed = try !SyncGreeting.read(stream.first).publicKey.isEmpty
         let greeting = sync.greeting(isSealed: isSealed)
@@ -146,7 +146,7 @@ struct SyncEnd {
         return SyncEnd(stream, ciphers)
     }
 
-    /// Says hello to a peer, and lets the body go on.
+    /// Opens a stream, completes the handshake and runs `body`.
     static func dialling(
         _ other: SyncNode, from node: SyncNode, isSealed: Bool = false,
         _ body: @escaping @Sendable (inout SyncEnd) async throws -> Void
@@ -165,23 +165,23 @@ struct SyncEnd {
 
     mutating func send(_ frame: Frame) async throws { try await write(try record(frame)) }
 
-    /// nil when the peer has closed.
+    /// Returns the next frame, or nil if the peer has closed the stream.
     mutating func receive() async throws -> Frame? {
         guard let record = try await records.next() else { return nil }
         let text = try receives.open(Array(record.readableBytesView))
         return try Frame(decoding: Array(text.dropFirst()))
     }
 
-    /// Reads on until the peer closes.
+    /// Discards input until the peer closes the stream.
     mutating func untilClosed() async throws {
         do {
             while try await records.next() != nil {}
         } catch is IOError {
-            // A reset is an end too.
+            // A connection reset also counts as closed.
         }
     }
 
-    /// The want of a peer, and a session for it.
+    /// Reads the peer's want and opens a session for it.
     mutating func want(of sync: SyncStreams) async throws -> (session: UInt64, source: SyncSource) {
         guard case .want(let want) = try await receive()?.body,
             let context = CausalContext(checking: want.context, limits: sync.registry.limits)

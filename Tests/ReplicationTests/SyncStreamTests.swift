@@ -24,7 +24,7 @@ struct SyncStreamTests {
     }
 
     @Test(
-        "Entries and removals come in one session, and nothing in the next",
+        "One session transfers all entries and tombstones, and the next transfers nothing",
         arguments: [(Wrapping.plain, 1_000), (.sealed, 10_000), (.labelled, 1_000)])
     func whole(wrapping: Wrapping, count: Int) async throws {
         try await withSyncNodes(2, wrapping.apply) { nodes in
@@ -34,7 +34,7 @@ struct SyncStreamTests {
             try a.delete(stride(from: 0, to: count, by: 10))
             let report = try await b.pull(from: a)
             #expect(report.isComplete && !report.wasReset && report.peer.node == "n1" && report.peer.origin == 1)
-            // Of two keys the other side's write is the later one.
+            // For two keys, the receiver's own write is newer.
             #expect(report.operations == count && report.fresh == count - 2)
             #expect(report.changes == count * 9 / 10 - 2)
             #expect(report.pages >= count / 1_024 && report.bytesIn > count * 40 && report.bytesOut > 0)
@@ -52,7 +52,7 @@ struct SyncStreamTests {
         }
     }
 
-    @Test("Three nodes that write and sync at once become equal")
+    @Test("Three nodes that write and sync concurrently converge")
     func three() async throws {
         try await withSyncNodes(3, Wrapping.sealed.apply) { nodes in
             for (place, node) in nodes.enumerated() { try node.put(place * 300..<place * 300 + 600, "n\(place)") }
@@ -74,7 +74,7 @@ struct SyncStreamTests {
         }
     }
 
-    @Test("What was removed and forgotten is reset")
+    @Test("A reset removes entries whose tombstones have expired")
     func reset() async throws {
         let clock = VirtualClock()
         try await withSyncNodes(2) {
@@ -96,12 +96,12 @@ struct SyncStreamTests {
         }
     }
 
-    @Test("A repair brings back what both claim to know")
+    @Test("A repair restores entries that the causal context wrongly covers")
     func repair() async throws {
         try await withSyncNodes(2, Wrapping.sealed.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try a.put(0..<100)
-            // It claims to know, and has nothing.
+            // Give the node a context that covers entries it does not have.
             var session = b.registry.beginSession()
             var page = SyncPage(number: 0)
             page.opening = .delta
@@ -117,7 +117,7 @@ struct SyncStreamTests {
         }
     }
 
-    @Test("The gossip's keys rotate between syncs, and while one runs")
+    @Test("Gossip keys can rotate between and during syncs")
     func rotation() async throws {
         try await withSyncNodes(2, Wrapping.sealed.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
@@ -136,13 +136,13 @@ struct SyncStreamTests {
             for node in nodes { try await node.node.change(.install(new)) }
             try await exchange()
             try await a.node.change(.use(new))
-            // One seals with the new key, the other with the old one.
+            // One node now encrypts with the new key and the other with the old one.
             try await exchange()
             try await b.node.change(.use(new))
             try await exchange()
             for node in nodes { try await node.node.change(.remove(old)) }
             try await exchange()
-            // A stream that is open does not ask for the gossip's keys any more.
+            // An open stream no longer depends on the gossip keys.
             a.application.set { sync, stream in
                 var end = try await SyncEnd.answering(stream, sync)
                 let (session, start) = try await end.want(of: sync)

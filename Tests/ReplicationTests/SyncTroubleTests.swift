@@ -7,11 +7,11 @@ import Testing
 
 @testable import Replication
 
-@Suite("Sync streams in trouble")
+@Suite("Sync stream failures")
 struct SyncTroubleTests {
     typealias Wrapping = SyncStreamTests.Wrapping
 
-    @Test("A sync that breaks off loses nothing; the next one brings the rest", arguments: [Wrapping.plain, .sealed])
+    @Test("An interrupted sync retains its pages, and the next sync fetches the rest", arguments: [Wrapping.plain, .sealed])
     func abort(wrapping: Wrapping) async throws {
         try await withSyncNodes(2, wrapping.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
@@ -24,7 +24,7 @@ struct SyncTroubleTests {
                     guard let page = sync.registry.nextPage(of: &source, operationsMax: 100) else { return }
                     try await end.send(Frame(.page(session: session, page)))
                 }
-                // They must have left before this side closes.
+                // The pages must be delivered before this side closes.
                 while b.sync.counters.pulled.operations < 200 { try await Task.sleep(for: .milliseconds(5)) }
             }
             #expect(try await b.failure(from: a) == .closed)
@@ -37,15 +37,15 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("A puller that breaks off is noticed, and its place is free again")
+    @Test("The server releases the session slot when the puller disconnects")
     func abortedByPuller() async throws {
         try await withSyncNodes(2) {
-            // Sealed, for checksums take long in debug builds.
+            // Encrypt, because checksums are slow in debug builds.
             Wrapping.sealed.apply(&$0)
             $0.sync.servedMax = 1
         } _: { nodes in
             let (a, b) = (nodes[0], nodes[1])
-            // More than any socket buffers.
+            // More data than the socket buffers hold.
             let value = [UInt8](repeating: 1, count: 100_000)
             for number in 0..<160 {
                 try a.registry.apply([
@@ -55,7 +55,7 @@ struct SyncTroubleTests {
             try await SyncEnd.dialling(a, from: b, isSealed: true) { end in
                 try await end.send(Frame(.want(WantFrame(session: 1, context: []))))
                 guard case .page(1, _) = try await end.receive()?.body else { throw Waited(description: "no page") }
-                // While it is served, another one is told to come back.
+                // While this session is served, a second puller is told to retry later.
                 #expect(try await b.failure(from: a) == .busy(retryMilliseconds: 1_000))
             }
             try await a.wait("abort") { $0.served.aborted == 1 }
@@ -65,7 +65,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("Bounds of either side are kept and counted")
+    @Test("The limits of both sides are enforced and counted")
     func bounds() async throws {
         try await withSyncNodes(2) {
             $0.sync.pulledMax = 1
@@ -94,7 +94,7 @@ struct SyncTroubleTests {
                 while try await b.failure(from: a) != nil { try await Task.sleep(for: .milliseconds(10)) }
             }
             a.sync.stop()
-            // The stream before may still have the only place for a moment after its asker has closed it.
+            // The previous stream may hold the only slot for a moment after the client closes it.
             let last = try await within(.seconds(5), "room for a last word") {
                 var last = try await b.failure(from: a)
                 while case .unreachable = last { last = try await b.failure(from: a) }
@@ -108,7 +108,7 @@ struct SyncTroubleTests {
     enum Damage: String, CaseIterable, Sendable {
         case flipped, cut, emptied, repeated, swapped, fromElsewhere
 
-        /// What goes out in place of the second and third record.
+        /// Returns what to send instead of the second and third records.
         func apply(_ first: [UInt8], _ second: [UInt8], _ third: [UInt8]) -> [[UInt8]] {
             switch self {
             case .flipped:
@@ -124,7 +124,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("What is damaged on the way is refused", arguments: [Wrapping.plain, .sealed], Damage.allCases)
+    @Test("Records damaged in transit are rejected", arguments: [Wrapping.plain, .sealed], Damage.allCases)
     func damage(wrapping: Wrapping, damage: Damage) async throws {
         try await withSyncNodes(2, wrapping.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
@@ -157,7 +157,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("Who says nothing is given up", arguments: [Wrapping.plain, .sealed])
+    @Test("A stream without progress times out", arguments: [Wrapping.plain, .sealed])
     func stalled(wrapping: Wrapping) async throws {
         let clock = VirtualClock()
         try await withSyncNodes(2) {
@@ -180,7 +180,7 @@ struct SyncTroubleTests {
             }
             #expect(try await b.failure(from: a) == .stalled(milliseconds: 10_000))
             a.application.set(nil)
-            // The puller wants nothing.
+            // The puller never sends a want.
             try await SyncEnd.dialling(a, from: b, isSealed: wrapping == .sealed) { end in
                 clock.advance(milliseconds: 10_000)
                 try await end.untilClosed()
@@ -191,7 +191,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("Who sends on and on what nobody knows is given up")
+    @Test("A stream that sends only unknown frames ends at the maximum duration")
     func overTime() async throws {
         let clock = VirtualClock()
         try await withSyncNodes(2) {
@@ -211,7 +211,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("A pull that nobody waits for any more ends at once, and its place is free")
+    @Test("A cancelled pull ends immediately and releases its slot")
     func cancelled() async throws {
         try await withSyncNodes(2) {
             $0.sync.pulledMax = 1
@@ -235,7 +235,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("A message beyond its bound is refused before it is whole")
+    @Test("An oversized message is rejected before it is complete")
     func tooLong() async throws {
         try await withSyncNodes(2) {
             $0.sync.wantBytes = 1_000
@@ -247,7 +247,7 @@ struct SyncTroubleTests {
                 try await end.untilClosed()
             }
             try await a.wait("end") { $0.messagesTooLong == 1 }
-            // A part without octets would let a message go on for ever.
+            // Empty continuation records would let a message continue forever.
             try await SyncEnd.dialling(a, from: b) { end in
                 try await end.write(try end.sends.seal([1]))
                 try await end.untilClosed()
@@ -258,7 +258,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("Rubbish behind a good hello, from somebody without manners", arguments: 0..<24)
+    @Test("Random data after a valid hello does not harm the node", arguments: 0..<24)
     func rubbish(round: Int) async throws {
         var random = SeededRandom(seed: UInt64(round))
         try await withSyncNodes(2) {
@@ -272,7 +272,7 @@ struct SyncTroubleTests {
             var cipher = SyncCipher(checking: .fromDialler)
             for _ in 0..<1 + random.below(4) {
                 var record = random.octets(upTo: 300)
-                // Some have a good checksum, so that the rubbish is in the frame.
+                // Give some records a valid checksum, so that the random frame reaches the decoder.
                 if round % 2 == 0 { record = try cipher.seal([UInt8(random.below(3))] + random.frame().encoded()) }
                 let length = record.count
                 tail += [UInt8(length >> 16 & 255), UInt8(length >> 8 & 255), UInt8(length & 255)] + record
@@ -280,14 +280,14 @@ struct SyncTroubleTests {
             if random.oneIn(3) { tail += random.octets(upTo: 9) }
             let heard = try await RawPeer.ask(a.address, [head, tail], closing: true)
             #expect(heard.first == 208)
-            // It has ended, and the node is alive and well.
+            // The stream has ended and the node still works.
             try a.put(0..<10)
             #expect(try await b.pull(from: a).isComplete)
             #expect(b.content.count == 10)
         }
     }
 
-    @Test("Hellos that are none are not answered")
+    @Test("Invalid hellos get no response")
     func hellos() async throws {
         try await withSyncNodes(2, Wrapping.sealed.apply) { nodes in
             let (a, b) = (nodes[0], nodes[1])
@@ -306,7 +306,7 @@ struct SyncTroubleTests {
                 }
             }
             try await a.wait("refusals") { $0.badHellos == 3 && $0.malformed == 3 }
-            // Nor does a puller take them for an answer.
+            // A puller rejects them as responses too.
             for (first, failure) in zip(firsts, [SyncFailure.plainRefused, .badKey, .versions(9...12)]) {
                 a.application.set { _, stream in
                     try await stream.answer(first)
@@ -317,7 +317,7 @@ struct SyncTroubleTests {
         }
     }
 
-    @Test("Answers that nobody asked for are refused")
+    @Test("Unexpected response frames are rejected")
     func answers() async throws {
         try await withSyncNodes(2) { nodes in
             let (a, b) = (nodes[0], nodes[1])

@@ -2,7 +2,7 @@ import RegistryStore
 
 @testable import Replication
 
-/// What a keeper of leases reads, as a test says it. What runs is described as over when the keeper asks.
+/// A fake `LeaseBook`. `describe` reports every requested lease as due.
 struct TestBook: LeaseBook {
     var all: [LeaseInfo] = []
 
@@ -19,7 +19,7 @@ struct TestBook: LeaseBook {
 }
 
 extension LeaseKeeper {
-    /// A step for which the registry holds these leases.
+    /// Runs a step against a fake registry with these leases.
     mutating func step(_ event: LeaseEvent, now: Moment, _ leases: [LeaseInfo] = []) -> [LeaseEffect] {
         step(event, now: now, book: TestBook(all: leases))
     }

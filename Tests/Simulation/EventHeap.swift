@@ -1,4 +1,4 @@
-/// Things to come, the earliest first; of one time in the order in which they were put in.
+/// A priority queue of events ordered by time, then by insertion order.
 struct EventHeap<Event> {
     private struct Entry {
         let time: Int64

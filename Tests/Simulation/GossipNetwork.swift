@@ -2,10 +2,10 @@ import Basics
 package import Memberlist
 import RegdnsTestKit
 
-/// A cluster in one process and in virtual time: membership cores that exchange real bytes over a network with faults.
-/// All follows from the seed: the same calls give the same trace.
+/// A simulated gossip cluster in virtual time: membership cores that exchange real bytes over a faulty network. The
+/// same seed and calls always produce the same trace.
 package struct GossipNetwork {
-    /// What happened to whom when.
+    /// A notification, with its time and node.
     package struct Record {
         package let time: Milliseconds
         package let node: Int
@@ -14,12 +14,12 @@ package struct GossipNetwork {
 
     package private(set) var now: Milliseconds = 0
     package private(set) var nodes: [SimulatedNode] = []
-    /// All notices, in their order.
+    /// All notifications, in order.
     package private(set) var records: [Record] = []
     package var faults = NetworkFaults()
     package private(set) var packets = 0
     package private(set) var packetBytes = 0
-    /// A digest of everything that was delivered; equal for equal runs.
+    /// A hash of everything that was delivered. Identical runs have identical traces.
     package var trace: UInt64 { delivered.value }
     private var delivered = FNV1a()
 
@@ -57,9 +57,7 @@ package struct GossipNetwork {
 
     // MARK: Nodes
 
-    /// Makes and starts a node.
-    ///
-    /// - Returns: its number.
+    /// Creates and starts a node, and returns its number.
     @discardableResult
     package mutating func add(_ settings: CoreSettings, security: GossipSecurity = GossipSecurity()) -> Int {
         let number = nodes.count
@@ -69,9 +67,9 @@ package struct GossipNetwork {
         return number
     }
 
-    /// Adds `count` nodes n0, n1, … with one timing.
+    /// Adds `count` nodes named n0, n1, and so on.
     ///
-    /// - Parameter unixOffset: gives the offset of a node's wall clock, if it has one.
+    /// - Parameter unixOffset: Returns a node's wall clock offset, if it has one.
     package mutating func add(
         count: Int, timing: GossipTiming = .lan, dialect: Dialect = .plain,
         unixOffset: (Int) -> Milliseconds? = { _ in nil }
@@ -91,7 +89,7 @@ package struct GossipNetwork {
 
     package func core(_ number: Int) -> MembershipCore { nodes[number].core }
 
-    /// Brings an event, as the application would.
+    /// Feeds an event to a node, as the application would.
     package mutating func give(_ event: CoreEvent, to number: Int) {
         guard nodes[number].condition == .running else { return }
         let effects = nodes[number].core.step(event, now: now, random: &random)
@@ -102,10 +100,10 @@ package struct GossipNetwork {
         give(.join([nodes[other].core.settings.address]), to: number)
     }
 
-    /// Ends a process without a word. Its address refuses streams from then on.
+    /// Kills a process. Its address refuses streams from then on.
     package mutating func kill(_ number: Int) { nodes[number].condition = .killed }
 
-    /// Stops a process; what is sent to it waits.
+    /// Stalls a process. Its input is queued.
     package mutating func pause(_ number: Int) { nodes[number].condition = .paused }
 
     package mutating func resume(_ number: Int) {
@@ -117,7 +115,7 @@ package struct GossipNetwork {
         for waiting in waiting { take(waiting, at: number) }
     }
 
-    /// Starts a killed process anew, with nothing remembered.
+    /// Restarts a killed process with no state.
     package mutating func restart(_ number: Int) {
         let old = nodes[number]
         nodes[number] = SimulatedNode(settings: old.core.settings, security: old.security)
@@ -126,13 +124,13 @@ package struct GossipNetwork {
 
     // MARK: The network
 
-    /// Lets nothing through from one set to the other.
+    /// Drops all traffic from one set of nodes to the other.
     package mutating func cut(from: some Sequence<Int>, to: some Sequence<Int>) {
         let to = Array(to)
         for sender in from { for receiver in to { cuts.insert(Direction(from: sender, to: receiver)) } }
     }
 
-    /// Cuts both ways.
+    /// Partitions the network in both directions.
     package mutating func split(_ left: some Sequence<Int>, _ right: some Sequence<Int>) {
         let (left, right) = (Array(left), Array(right))
         cut(from: left, to: right)
@@ -163,7 +161,7 @@ package struct GossipNetwork {
         }
     }
 
-    /// How long a stream's bytes take, losses included.
+    /// Returns the latency on a stream, including retransmissions.
     private mutating func streamLatency() -> Milliseconds {
         var time = latency() * 2
         while happens(faults.lossPercent) { time += faults.retransmit }
@@ -212,7 +210,7 @@ package struct GossipNetwork {
 
     // MARK: Time
 
-    /// Lets everything happen up to a time.
+    /// Runs all events up to a time.
     package mutating func run(until end: Milliseconds) {
         while let next = heap.nextTime, next <= end, let (time, event) = heap.removeFirst() {
             now = max(now, time)
@@ -223,9 +221,9 @@ package struct GossipNetwork {
 
     package mutating func run(for time: Milliseconds) { run(until: now + time) }
 
-    /// Runs until a condition holds, which is looked at every 20 ms.
+    /// Runs until a condition holds, checking it every 20 ms.
     ///
-    /// - Returns: how long it took; nil when it did not hold within `limit`.
+    /// - Returns: The elapsed time, or nil if `limit` is reached first.
     package mutating func run(
         atMost limit: Milliseconds, until holds: (GossipNetwork) -> Bool
     ) -> Milliseconds? {
@@ -296,7 +294,7 @@ package struct GossipNetwork {
         finish(id, with: (try? decoder.append(bytes)) ?? nil)
     }
 
-    /// Tells the dialler how its stream ended.
+    /// Reports the result of a stream to the node that opened it.
     private mutating func finish(_ id: UInt64, with answer: StreamMessage?) {
         guard let stream = openStreams.removeValue(forKey: id) else { return }
         if let ping = stream.ping {

@@ -1,20 +1,20 @@
-/// What the network does to what is sent over it.
+/// The latency and fault rates of the simulated network.
 package struct NetworkFaults {
-    /// Milliseconds of one way, evenly spread.
+    /// The one-way latency in milliseconds, uniformly distributed.
     package var latency: ClosedRange<Int64> = 1...3
-    /// How many packets of a hundred are lost. On streams each loss is a delay of `retransmit`.
+    /// The percentage of packets lost. On streams, each loss adds a delay of `retransmit`.
     package var lossPercent = 0
-    /// How many packets of a hundred come twice.
+    /// The percentage of packets duplicated.
     package var duplicatePercent = 0
-    /// A stream's wait for a lost segment.
+    /// The retransmission delay of a stream in milliseconds.
     package var retransmit: Int64 = 200
-    /// Packets that wait at a process that stands still; more are dropped, as by a full socket.
+    /// The maximum number of packets queued for a paused process, like a socket buffer.
     package var pausedInbox = 200
 
     package init() {}
 }
 
-/// A direction between two nodes, by their numbers.
+/// A directed link between two node numbers.
 struct Direction: Hashable {
     let from: Int
     let to: Int

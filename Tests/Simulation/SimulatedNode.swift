@@ -1,6 +1,6 @@
 package import Memberlist
 
-/// A process of the simulated cluster: the core, its codec, and what waits for it while it stands still.
+/// A simulated gossip process: the core, its codec and the input queued while it is paused.
 package struct SimulatedNode {
     package enum Condition {
         case running
@@ -8,13 +8,13 @@ package struct SimulatedNode {
         case killed
     }
 
-    /// Bytes that have come.
+    /// Undecoded input.
     enum Waiting {
         case packet([UInt8], from: GossipAddress)
         case stream([UInt8], id: UInt64, from: GossipAddress)
     }
 
-    /// What became of the bytes.
+    /// The result of decoding input.
     enum Reading {
         case event(CoreEvent)
         case unreadable(stream: UInt64?)
@@ -22,7 +22,7 @@ package struct SimulatedNode {
 
     package internal(set) var core: MembershipCore
     package internal(set) var condition = Condition.running
-    /// Packets and parts that could not be read or written; the cores' own are always readable.
+    /// The numbers of packets and parts that could not be decoded, and encoded. A core's output must always decode.
     package internal(set) var unreadable = 0
     package internal(set) var unsendable = 0
     package internal(set) var largestPacket = 0

@@ -3,7 +3,7 @@ import Testing
 
 /// Scenarios that once failed. They are written out, because what a seed draws changes with the simulator.
 struct ClusterRegressionTests {
-    @Test("a scenario that once failed breaks no invariant", arguments: scenarios.keys.sorted())
+    @Test("A scenario that once failed violates no invariant", arguments: scenarios.keys.sorted())
     func replay(name: String) async throws {
         let scenario = try #require(Self.scenarios[name].flatMap(ClusterScenario.init(text:)))
         #expect(try await ClusterRunner.run(scenario).violation == nil)

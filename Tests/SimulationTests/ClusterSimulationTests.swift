@@ -6,13 +6,13 @@ import Testing
 
 @testable import RegistryStore
 
-/// The whole replicated registry under random faults, in virtual time. README.md of Tests/Simulation says how to replay
-/// and shrink.
+/// Simulates the replicated registry under random faults in virtual time. Tests/Simulation/README.md explains how to
+/// replay and shrink a failure.
 @Suite(.serialized)
 struct ClusterSimulationTests {
     private static func variable(_ name: String) -> String? { ProcessInfo.processInfo.environment[name] }
 
-    /// Breaks rules inside of the store.
+    /// Plants the bugs that live inside the store.
     static let hooks = ClusterHooks { registry, bug in
         let fault: HybridClock.PlantedFault?
         switch bug {
@@ -25,7 +25,7 @@ struct ClusterSimulationTests {
     }
 
     /// Seeds 1 and up by default, so that every run gives the same result; `make sim` draws fresh ones.
-    @Test("no drawn scenario breaks an invariant")
+    @Test("No generated scenario violates an invariant")
     func drawnScenarios() async throws {
         if let text = Self.variable("REGDNS_SCENARIO") { return try await replay(text) }
         let given = SeededRandom.givenSeed
@@ -55,7 +55,7 @@ struct ClusterSimulationTests {
         }
     }
 
-    /// Runs one scenario and tells all of it.
+    /// Runs one scenario and prints its event log.
     private func replay(_ text: String) async throws {
         let scenario = try #require(ClusterScenario(text: text), "REGDNS_SCENARIO is no scenario")
         var hooks = Self.hooks
@@ -67,7 +67,7 @@ struct ClusterSimulationTests {
         #expect(result.violation == nil)
     }
 
-    @Test("the same seed gives the same run, another one another")
+    @Test("The same seed gives the same trace, and a different seed a different one")
     func sameTrace() async throws {
         var seeds = SeededRandom(test: "cluster traces")
         for _ in 0..<3 {
@@ -82,7 +82,7 @@ struct ClusterSimulationTests {
         }
     }
 
-    @Test("scenarios are read as they are written")
+    @Test("Scenarios round-trip through their text form")
     func text() {
         var seeds = SeededRandom(test: "cluster texts")
         for _ in 0..<200 {
@@ -98,7 +98,7 @@ struct ClusterSimulationTests {
 
     private static let seedsMax: UInt64 = 40
 
-    /// The first seed whose run breaks something with the bug and nothing without.
+    /// Returns the first seed whose run violates an invariant with the bug and none without it.
     private static func find(_ bug: ClusterBug) async throws -> (seeds: UInt64, result: ClusterResult)? {
         for seed in 1...seedsMax {
             var scenario = ClusterScenario.drawWithoutAPIs(seed: seed)
@@ -115,7 +115,7 @@ struct ClusterSimulationTests {
         return nil
     }
 
-    @Test("every planted bug is found")
+    @Test("Every planted bug is detected")
     func plantedBugs() async throws {
         let only = Self.variable("REGDNS_BUG").flatMap { ClusterBug(rawValue: $0) }
         let bugs = only.map { [$0] } ?? ClusterBug.allCases
@@ -141,7 +141,7 @@ struct ClusterSimulationTests {
         #expect(found == bugs.count)
     }
 
-    @Test("a failing scenario shrinks to one that fails in the same way")
+    @Test("A failing scenario shrinks to one that violates the same invariant")
     func shrinking() async throws {
         var scenario = ClusterScenario.drawWithoutAPIs(seed: 7)
         ClusterBug.operationLeftOut.prepare(&scenario)

@@ -5,14 +5,14 @@ import Testing
 
 @testable import TLS
 
-/// Both sides of ours, octet by octet where it matters.
+/// Handshakes between `ClientTLS` and `ServerTLS`, without sockets.
 @Suite("TLS handshakes")
 struct HandshakeTests {
-    @Test("however the octets arrive", arguments: [1, 2, 7, 1_000, .max])
+    @Test("The handshake succeeds however the bytes are split", arguments: [1, 2, 7, 1_000, .max])
     func pieces(count: Int) async throws {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(protocols: ["h2"]), files.serverTLS(protocols: ["h2"]))
-        // What is written before the handshake is over is sent after it.
+        // Data written during the handshake is sent after it.
         pair.client.channel.writeAndFlush(ByteBuffer(string: "early"), promise: nil)
         pair.server.channel.writeAndFlush(ByteBuffer(string: "hello"), promise: nil)
         try pair.move(pieces: count)
@@ -30,7 +30,7 @@ struct HandshakeTests {
     }
 
     @Test(
-        "protocols are agreed on by ALPN: the server's first that the client offers",
+        "ALPN selects the server's most preferred protocol that the client offers",
         arguments: [
             (["h2", "http/1.1"], ["http/1.1", "h2"], "http/1.1"), (["http/1.1"], ["h2", "http/1.1"], "http/1.1"),
             ([], ["h2"], nil), (["h2"], [], nil),
@@ -43,7 +43,7 @@ struct HandshakeTests {
         #expect(pair.server.end.agreements.map(\.applicationProtocol) == [agreed])
     }
 
-    @Test("no protocol in common: both sides say so")
+    @Test("Without a common ALPN protocol, both sides report an error")
     func noProtocol() async throws {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(protocols: ["dot"]), files.serverTLS(protocols: ["h2"]))
@@ -54,7 +54,7 @@ struct HandshakeTests {
     }
 
     @Test(
-        "the server's certificate is for the host that was asked for",
+        "The server's certificate must match the requested host",
         arguments: [
             ("server.test", true, "server.test"), ("SERVER.test.", true, "SERVER.test"), ("127.0.0.1", true, nil),
             ("::1", true, nil), ("a.wild.test", true, "a.wild.test"), ("a.b.wild.test", false, nil),
@@ -73,7 +73,7 @@ struct HandshakeTests {
     }
 
     @Test(
-        "hosts that no certificate can be for",
+        "A host that is not a valid certificate name is rejected",
         arguments: ["", ".", ".test", "a\u{0}b", String(repeating: "a", count: 300)])
     func impossibleHosts(host: String) async throws {
         let files = try await TestCertificates.shared
@@ -81,7 +81,7 @@ struct HandshakeTests {
         #expect(error?.description == "\(host) is not a valid name for a certificate")
     }
 
-    @Test("servers that are not trusted")
+    @Test("Expired and untrusted server certificates are rejected")
     func badServers() async throws {
         let files = try await TestCertificates.shared
         let expired = try TLSPair(files.clientTLS(), ServerTLS(files.parts(files.expiredServer), protocols: []))
@@ -96,7 +96,7 @@ struct HandshakeTests {
         #expect(strange.server.end.faults == ["the client does not trust the CA of our certificate"])
     }
 
-    @Test("an intermediate CA is a trust anchor on both sides, and its siblings are not")
+    @Test("An intermediate CA is a trust anchor on both sides, and its siblings are not")
     func intermediateAuthority() async throws {
         let files = try await TestCertificates.shared
         let own = try await TestAuthority("Cluster", issuer: files.authority)
@@ -118,7 +118,7 @@ struct HandshakeTests {
         case none, good, strange, expired
     }
 
-    @Test("client certificates", arguments: [ServerTLS.ClientCertificates.none, .optional, .required])
+    @Test("Client certificates are checked according to the server's policy", arguments: [ServerTLS.ClientCertificates.none, .optional, .required])
     func clientCertificates(wanted: ServerTLS.ClientCertificates) async throws {
         let files = try await TestCertificates.shared
         for shown in Shown.allCases {
@@ -159,7 +159,7 @@ struct HandshakeTests {
         }
     }
 
-    @Test("sides that speak no TLS")
+    @Test("A peer that does not use TLS is reported")
     func plainText() async throws {
         let files = try await TestCertificates.shared
         let http2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
@@ -176,7 +176,7 @@ struct HandshakeTests {
         #expect(pair.client.end.faults == ["the server does not use TLS"])
     }
 
-    @Test("a connection that is reset within the handshake is told as one that is cut, once")
+    @Test("A reset during the handshake is reported once, as a closed connection")
     func reset() async throws {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(protocols: []), files.serverTLS(protocols: []))
@@ -191,7 +191,7 @@ struct HandshakeTests {
             pair.server.end.faults == ["the client closed the connection during the TLS handshake; does it use TLS?"])
     }
 
-    @Test("a connection that is cut within the handshake, after every step of it")
+    @Test("A close at any step of the handshake is reported")
     func cut() async throws {
         let files = try await TestCertificates.shared
         for steps in 0..<2 {
@@ -212,7 +212,7 @@ struct HandshakeTests {
         }
     }
 
-    @Test("clients that take too long for their handshake, and text that waits for it")
+    @Test("The server's handshake has a timeout, and data queued during a handshake is limited")
     func bounds() async throws {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(), files.serverTLS())
@@ -225,14 +225,14 @@ struct HandshakeTests {
         #expect(pair.client.end.faults.isEmpty)
         #expect(pair.client.write(half).error is TLSFault)
         #expect(pair.client.end.faults == ["more than 1048576 bytes were queued before the TLS handshake completed"])
-        // In time, and the limit means nothing afterwards.
+        // After a completed handshake, the timeout no longer applies.
         let other = try TLSPair(files.clientTLS(), files.serverTLS())
         try other.move()
         other.advance(.hours(1))
         #expect(other.server.end.faults.isEmpty && other.server.channel.isActive)
     }
 
-    @Test("renewed certificates count from the next connection on; broken ones change nothing")
+    @Test("Renewed certificates apply to new connections, and invalid ones change nothing")
     func renewal() async throws {
         let files = try await TestCertificates.shared
         let (client, server) = (try files.clientTLS(), try files.serverTLS())
@@ -245,7 +245,7 @@ struct HandshakeTests {
         #expect(old.client.end.faults.isEmpty && new.client.end.faults.count == 1)
     }
 
-    @Test("what a server needs")
+    @Test("A server requires a certificate, and a CA bundle to verify clients")
     func parts() async throws {
         let files = try await TestCertificates.shared
         func failure(_ parts: TLSParts, _ clients: ServerTLS.ClientCertificates) -> TLSPartError.Part? {

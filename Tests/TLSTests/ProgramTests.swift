@@ -6,10 +6,10 @@ import Testing
 
 @testable import TLS
 
-/// Our two sides with programs of others: `openssl` and `curl`.
+/// Interoperability with `openssl` and `curl`.
 @Suite("TLS with other programs", .timeLimit(.minutes(1)))
 struct ProgramTests {
-    /// Answers the first text, as HTTP 1.1, with what was agreed on, and closes.
+    /// Sends an HTTP/1.1 response that describes the negotiated parameters, then closes.
     private final class Answerer: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
         typealias OutboundOut = ByteBuffer
@@ -39,7 +39,7 @@ struct ProgramTests {
         """
     }
 
-    @Test("openssl s_client: agrees, and resumes its session", arguments: ["1.2", "1.3"])
+    @Test("openssl s_client negotiates ALPN and resumes its session", arguments: ["1.2", "1.3"])
     func resumption(version: String) async throws {
         let files = try await TestCertificates.shared
         let server = try files.serverTLS(protocols: ["h2"], clients: .optional)
@@ -54,14 +54,14 @@ struct ProgramTests {
         #expect(first.status == 0 && first.output.contains("Verify return code: 0 (ok)"))
         let second = try await run("echo | " + client(listener.port, files, "\(flags) -sess_in \(session)"))
         #expect(second.output.contains("\nTLSv\(version) h2 server.test client resumed\n"), "\(second)")
-        // Tickets of the certificates before are worth nothing.
+        // Renewing the certificates invalidates earlier tickets.
         try server.renew(files.parts(files.server))
         let third = try await run("echo | " + client(listener.port, files, "\(flags) -sess_in \(session)"))
         #expect(third.output.contains("\nTLSv\(version) h2 server.test client fresh\n"), "\(third)")
         try await listener.channel.close()
     }
 
-    @Test("openssl s_client: no renegotiation, and nothing older than TLS 1.2")
+    @Test("openssl s_client cannot renegotiate or use a version older than TLS 1.2")
     func refusals() async throws {
         let files = try await TestCertificates.shared
         let listener = try await TestListener(files.serverTLS()) { Answerer() }
@@ -72,7 +72,7 @@ struct ProgramTests {
         try await listener.channel.close()
     }
 
-    @Test("curl, with and without a certificate")
+    @Test("curl connects with a client certificate and gets an alert without one")
     func curl() async throws {
         let files = try await TestCertificates.shared
         let tls = try files.serverTLS(protocols: ["http/1.1"], clients: .required)
@@ -81,7 +81,7 @@ struct ProgramTests {
         let trusting = "curl --silent --show-error --cacert \(files.authority.certificate)"
         let good = try await run("\(trusting) --cert \(files.client.certificate) --key \(files.client.key) \(url)")
         #expect(good.status == 0 && good.output == "TLSv1.3 http/1.1 server.test client fresh\n", "\(good)")
-        // Each of them sends its request before it hears of the refusal.
+        // With TLS 1.3, curl sends its request before it receives the alert.
         for _ in 0..<10 {
             let anonymous = try await run("\(trusting) \(url)")
             #expect(anonymous.status != 0 && anonymous.errors.contains("certificate required"), "\(anonymous)")
@@ -89,7 +89,7 @@ struct ProgramTests {
         try await listener.channel.close()
     }
 
-    @Test("openssl s_server: answers our client, and closes", arguments: ["tls1_2", "tls1_3"])
+    @Test("The client exchanges data with openssl s_server and closes cleanly", arguments: ["tls1_2", "tls1_3"])
     func server(version: String) async throws {
         let files = try await TestCertificates.shared
         let server = try await ChildProcess(

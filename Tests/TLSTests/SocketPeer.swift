@@ -3,7 +3,7 @@ import NIOPosix
 
 @testable import TLS
 
-/// A server on a port of the kernel's choice, with TLS in front of one handler.
+/// A server on an ephemeral port, with TLS in front of one handler.
 struct TestListener {
     let channel: any Channel
     var port: Int { channel.localAddress?.port ?? 0 }
@@ -24,7 +24,7 @@ struct TestListener {
 }
 
 extension ClientTLS {
-    /// A connection to a port of this host, with a handler behind TLS.
+    /// Connects to a local port, with TLS in front of one handler.
     func connect(
         to port: Int, host: String = TestCertificates.host, halfCloses: Bool = false,
         _ handler: @escaping @Sendable () -> any ChannelHandler
@@ -41,7 +41,7 @@ extension ClientTLS {
     }
 }
 
-/// Sends back what comes, and ends when the other side has ended.
+/// Echoes its input, and half-closes when the peer does.
 final class Echo: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -56,7 +56,7 @@ final class Echo: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 }
 
-/// Gives all text to a promise when the other side has ended, or the first error.
+/// Completes a promise with all received data when the peer closes, or with the first error.
 final class Collector: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -64,7 +64,7 @@ final class Collector: ChannelInboundHandler {
     private let enough: Int
     private var text = ByteBuffer()
 
-    /// - Parameter enough: so many octets are all.
+    /// - Parameter enough: The number of bytes after which the promise succeeds early.
     init(_ promise: EventLoopPromise<ByteBuffer>, enough: Int = .max) {
         self.promise = promise
         self.enough = enough

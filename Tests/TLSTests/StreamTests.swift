@@ -7,10 +7,10 @@ import Testing
 
 @testable import TLS
 
-/// What happens between the handshake and the end.
+/// Data transfer and closing after the handshake.
 @Suite("TLS streams", .timeLimit(.minutes(1)))
 struct StreamTests {
-    @Test("close_notify of either side ends the connection without a fault; a cut is one", arguments: [true, false])
+    @Test("A close with close_notify is clean on either side, and one without it is an error", arguments: [true, false])
     func ends(clientCloses: Bool) async throws {
         let files = try await TestCertificates.shared
         for isCut in [false, true] {
@@ -32,7 +32,7 @@ struct StreamTests {
         }
     }
 
-    @Test("octets that were changed on the way are a fault")
+    @Test("Corrupted ciphertext is an error")
     func damage() async throws {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(), files.serverTLS())
@@ -46,7 +46,7 @@ struct StreamTests {
         #expect(pair.server.end.faults.count == 1)
     }
 
-    @Test("small writes share records, great ones are whole, and empty ones are done")
+    @Test("Small writes share records, large writes arrive intact, and empty writes complete")
     func writes() async throws {
         let files = try await TestCertificates.shared
         let pair = try TLSPair(files.clientTLS(), files.serverTLS())
@@ -70,8 +70,8 @@ struct StreamTests {
         #expect(pair.client.write(ByteBuffer(string: "late")).error is ChannelError)
     }
 
-    /// The client says that it sends nothing more, and then reads the answer to all it has sent.
-    @Test("half closes", arguments: [0, 1, 5_000_000])
+    /// The client half-closes and then reads the echo of everything it sent.
+    @Test("A client can keep reading after a half-close", arguments: [0, 1, 5_000_000])
     func halfCloses(count: Int) async throws {
         let files = try await TestCertificates.shared
         let listener = try await TestListener(files.serverTLS(), halfCloses: true) { Echo() }
@@ -86,7 +86,7 @@ struct StreamTests {
         try await listener.channel.close()
     }
 
-    @Test("a server that goes without close_notify is a fault that its client sees")
+    @Test("The client reports a server that closes without close_notify")
     func truncation() async throws {
         let files = try await TestCertificates.shared
         let listener = try await TestListener(files.serverTLS()) { Cutter() }
@@ -99,7 +99,7 @@ struct StreamTests {
         try await listener.channel.close()
     }
 
-    /// Closes the socket below TLS when something comes.
+    /// Closes the socket on the first read, bypassing TLS.
     private final class Cutter: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
 
@@ -109,7 +109,7 @@ struct StreamTests {
         }
     }
 
-    @Test("a peer that does not read: the channel says so, promises wait, a close does not")
+    @Test("When the peer does not read, the channel becomes unwritable and writes wait, but close does not")
     func backpressure() async throws {
         let files = try await TestCertificates.shared
         let listener = try await TestListener(files.serverTLS()) { Deaf() }
@@ -118,7 +118,7 @@ struct StreamTests {
         try await client.writeAndFlush(ByteBuffer(string: "first"))
         let done = Count()
         var written = 0
-        // The sockets' buffers take some of it.
+        // The socket buffers absorb the first writes.
         while client.isWritable, written < 1_000 {
             written += 1
             let promise = client.eventLoop.makePromise(of: Void.self)
@@ -141,7 +141,7 @@ struct StreamTests {
         let value = Mutex(0)
     }
 
-    /// Reads the first text, and nothing after it.
+    /// Stops reading after the first data.
     private final class Deaf: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
 
@@ -150,7 +150,7 @@ struct StreamTests {
         }
     }
 
-    @Test("without automatic reading, text comes when it is asked for")
+    @Test("With autoRead off, data is delivered on demand")
     func pulls() async throws {
         let files = try await TestCertificates.shared
         let listener = try await TestListener(files.serverTLS()) { Echo() }
@@ -167,7 +167,7 @@ struct StreamTests {
         try await listener.channel.close()
     }
 
-    @Test("64 clients at once, each with its own text")
+    @Test("64 concurrent clients each get their own data back")
     func manyClients() async throws {
         let files = try await TestCertificates.shared
         let listener = try await TestListener(files.serverTLS(clients: .required)) { Echo() }
@@ -189,7 +189,7 @@ struct StreamTests {
         try await listener.channel.close()
     }
 
-    @Test("nothing keeps a handler when its connection is gone")
+    @Test("The handler is released when its connection closes")
     func noCycles() async throws {
         let files = try await TestCertificates.shared
         weak var handler: TLSHandler?

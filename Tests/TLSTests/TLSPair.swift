@@ -3,7 +3,7 @@ import NIOEmbedded
 
 @testable import TLS
 
-/// What arrives at the end of a pipeline.
+/// Records the data, events and errors that reach the end of a pipeline.
 final class Recorder: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
@@ -25,16 +25,16 @@ final class Recorder: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { faults.append("\(error)") }
 }
 
-/// A client and a server without sockets: octets move when the test says so. Belongs to one thread, hence to one
-/// function without `await` after it was made.
+/// A client and a server on embedded channels, with bytes moved by the test. It is confined to one thread, so a test
+/// must not `await` after creating it.
 final class TLSPair {
     final class Side {
         let channel = EmbeddedChannel()
         let end = Recorder()
-        /// How many octets it has sent.
+        /// The number of bytes that this side has sent.
         var sent = 0
 
-        /// Writes a text, and tells how that ended so far.
+        /// Writes data and returns a handle to the write's result.
         func write(_ text: ByteBuffer, flushes: Bool = true) -> Outcome {
             let outcome = Outcome()
             channel.write(text).assumeIsolated().whenComplete { outcome.result = $0 }
@@ -43,7 +43,7 @@ final class TLSPair {
         }
     }
 
-    /// Nil until the promise of a write is done.
+    /// The result of a write, which is nil until its promise completes.
     final class Outcome {
         var result: Result<Void, any Error>?
         var error: (any Error)? { if case .failure(let error) = result { error } else { nil } }
@@ -53,8 +53,7 @@ final class TLSPair {
     let client = Side()
     let server = Side()
 
-    /// - Parameters:
-    ///   - clientTLS: nil for a side that speaks no TLS; so is `serverTLS`.
+    /// Pass nil for a side that does not use TLS.
     init(_ clientTLS: ClientTLS?, host: String = TestCertificates.host, _ serverTLS: ServerTLS?) throws {
         try clientTLS?.secure(client.channel, host: host)
         try serverTLS?.secure(server.channel)
@@ -64,7 +63,7 @@ final class TLSPair {
         }
     }
 
-    /// A channel holds itself until it is closed.
+    /// A channel retains itself until it is closed.
     deinit {
         for side in [client, server] {
             side.channel.close(promise: nil)
@@ -72,14 +71,14 @@ final class TLSPair {
         }
     }
 
-    /// Moves octets until neither side has more.
+    /// Moves bytes until neither side has more.
     ///
-    /// - Parameter count: how many octets arrive at once.
+    /// - Parameter count: The maximum number of bytes per read.
     func move(pieces count: Int = .max) throws {
         while try move(from: client, to: server, pieces: count) || move(from: server, to: client, pieces: count) {}
     }
 
-    /// Moves what one side has sent; false when that is nothing.
+    /// Moves one side's output to the other. Returns false if there was none.
     @discardableResult
     func move(from: Side, to: Side, pieces count: Int = .max) throws -> Bool {
         var hasMoved = false
@@ -95,7 +94,7 @@ final class TLSPair {
         return hasMoved
     }
 
-    /// Lets time pass.
+    /// Advances virtual time on both sides.
     func advance(_ time: TimeAmount) {
         for side in [client, server] { side.channel.embeddedEventLoop.advanceTime(by: time) }
     }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import TLS
 
-/// What certificate files may hold.
+/// Validation of certificate and key files.
 @Suite("Certificates and keys")
 struct TLSPartsTests {
     private func read(_ path: String) throws -> [UInt8] { Array(try Data(contentsOf: URL(filePath: path))) }
@@ -18,7 +18,7 @@ struct TLSPartsTests {
         }
     }
 
-    @Test("what fits is taken: no files, authorities, chains, keys of several kinds and forms")
+    @Test("Valid CA bundles, chains and key formats are accepted, as is an empty configuration")
     func good() async throws {
         let authority = try await TestAuthority()
         let other = try await TestAuthority("Other")
@@ -31,14 +31,14 @@ struct TLSPartsTests {
             TLSParts(), TLSParts(authorities: root),
             TLSParts(authorities: Array("a comment\n".utf8) + root + otherRoot),
             TLSParts(certificate: certificate, key: key), TLSParts(certificate: certificate + root, key: try read(old)),
-            // Both in one file, named twice.
+            // The certificate and key in one file, used for both settings.
             TLSParts(certificate: certificate + key, key: certificate + key),
         ] {
             #expect(failure(parts) == nil)
         }
     }
 
-    @Test("what does not is refused by its part")
+    @Test("An invalid file is rejected with an error that names the part")
     func bad() async throws {
         let authority = try await TestAuthority()
         let identity = try await authority.issue("client", names: "DNS:client")
@@ -74,7 +74,7 @@ struct TLSPartsTests {
         }
     }
 
-    @Test("names of certificates stay in their line")
+    @Test("Control characters in certificate names are replaced")
     func names() {
         let names = CertificateNames(commonName: "a\r\nb\u{1b}[1m", dnsNames: ["ä.test"], addresses: ["::1"])
         #expect("\(names)" == "common_name=a??b?[1m, alternative_names=ä.test,::1")
@@ -82,7 +82,7 @@ struct TLSPartsTests {
     }
 
     @Test(
-        "addresses are no names",
+        "IP addresses are distinguished from host names",
         arguments: [
             ("127.0.0.1", .address("127.0.0.1")), ("::1", .address("::1")), ("fe80::1%eth0", .address("fe80::1")),
             ("etcd.test", .name("etcd.test")), ("etcd.test.", .name("etcd.test")), ("1.2.3", .name("1.2.3")),

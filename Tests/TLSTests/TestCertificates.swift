@@ -2,11 +2,11 @@ import Foundation
 import RegdnsTestKit
 import TLS
 
-/// Certificates for all tests here: of an authority, for a server and its clients, and of a stranger.
+/// The shared test certificates: server and client certificates from a trusted CA, and one from an untrusted CA.
 struct TestCertificates: Sendable {
     private static let made = Task { try await TestCertificates() }
 
-    /// Made once: openssl takes its time.
+    /// Generated once, because openssl is slow.
     static var shared: TestCertificates { get async throws { try await made.value } }
 
     static let host = "server.test"
@@ -31,7 +31,7 @@ struct TestCertificates: Sendable {
 
     static func read(_ path: String) throws -> [UInt8] { Array(try Data(contentsOf: URL(filePath: path))) }
 
-    /// One side's files.
+    /// Returns the PEM files for one side.
     func parts(_ identity: TestAuthority.Identity?, trusting authority: TestAuthority? = nil) throws -> TLSParts {
         TLSParts(
             authorities: try Self.read((authority ?? self.authority).certificate),

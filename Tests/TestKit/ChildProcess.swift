@@ -2,23 +2,23 @@ import Foundation
 import Subprocess
 import SystemPackage
 
-/// Another program, started by a test and read while it runs.
+/// A child process whose output a test can read while it runs.
 package final class ChildProcess: Sendable {
-    /// What a program left behind.
+    /// The exit status and output of a finished process.
     package struct Ended: Sendable {
-        /// The exit status; for a program that a signal ended, 128 and the signal's number, as shells say it.
+        /// The exit status, or 128 plus the signal number if a signal killed the process, as in shells.
         package let status: Int32
         package let output: String
         package let errors: String
     }
 
-    /// Its number while it runs.
+    /// The process ID.
     package let pid: Int32
     /// Standard output so far.
     package let output = GrowingText()
     /// Standard error so far.
     package let errors = GrowingText()
-    /// Of every wait; a test that waits longer has found a fault.
+    /// The timeout of each wait. Exceeding it indicates a bug.
     package let patience: Duration
     private let status: GrowingText
 
@@ -65,12 +65,12 @@ package final class ChildProcess: Sendable {
         self.pid = pid
     }
 
-    /// Sends a signal, unless it has ended.
+    /// Sends a signal, unless the process has exited.
     package func signal(_ number: Int32) {
         if !status.hasEnded { kill(pid, number) }
     }
 
-    /// Waits for its end, and for the end of all it printed.
+    /// Waits for the process to exit and for all of its output.
     package func end() async throws -> Ended {
         let status = Int32(try await status.whole(within: patience)) ?? -1
         return Ended(

@@ -1,6 +1,6 @@
 package import Foundation
 
-/// A real etcd member in a directory of its own; killed when the test lets go of it.
+/// A real etcd member with its own data directory. It is killed when this object is released.
 package final class EtcdProcess: @unchecked Sendable {
     // SAFETY: a test starts and stops a member from one task at a time.
     package let name: String
@@ -10,7 +10,7 @@ package final class EtcdProcess: @unchecked Sendable {
     private let isSecure: Bool
     private var process: ChildProcess?
 
-    /// - Parameter isSecure: clients speak TLS; the certificates come with the flags.
+    /// - Parameter isSecure: Whether clients use TLS. Pass the certificates in the flags of `start`.
     package init(_ name: String, in directory: URL, clientPort: Int, peerPort: Int, isSecure: Bool = false) {
         self.name = name
         self.directory = directory.appending(path: name)
@@ -24,9 +24,11 @@ package final class EtcdProcess: @unchecked Sendable {
     package var clientURL: String { "\(isSecure ? "https" : "http")://127.0.0.1:\(clientPort)" }
     package var peerURL: String { "http://127.0.0.1:\(peerPort)" }
 
+    /// Starts the member.
+    ///
     /// - Parameters:
-    ///   - program: the path of an etcd.
-    ///   - cluster: what `--initial-cluster` says; nil for this member alone.
+    ///   - program: The path of the etcd binary.
+    ///   - cluster: The value of `--initial-cluster`, or nil for a single-member cluster.
     package func start(
         _ program: String = "/usr/bin/etcd", cluster: String? = nil, flags: [String] = []
     ) async throws {
@@ -43,7 +45,7 @@ package final class EtcdProcess: @unchecked Sendable {
     package func pause() { process?.signal(SIGSTOP) }
     package func resume() { process?.signal(SIGCONT) }
 
-    /// Ends it at once, as a power cut would.
+    /// Kills the member with SIGKILL and waits for it to exit.
     package func kill() async throws {
         process?.signal(SIGKILL)
         _ = try await process?.end()

@@ -1,7 +1,7 @@
 import NIOCore
 import NIOPosix
 
-/// Ports for programs that cannot be told to take any.
+/// Finds ports for programs that cannot bind to port 0.
 package enum FreePorts {
     /// Ports of 127.0.0.1 that were free a moment ago.
     package static func take(_ count: Int) async throws -> [Int] {

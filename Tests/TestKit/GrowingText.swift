@@ -1,9 +1,9 @@
 package import Foundation
 import Synchronization
 
-/// A text that grows while it is read: everything a program has printed so far.
+/// An append-only text buffer that can be awaited, for the output of a running program.
 package final class GrowingText: Sendable {
-    /// What was waited for did not come: the text ended, or time did.
+    /// The expected text did not appear before the stream ended or the timeout passed.
     package struct Missing: Error, CustomStringConvertible {
         package let description: String
     }
@@ -22,13 +22,13 @@ package final class GrowingText: Sendable {
 
     private let state = Mutex(State())
 
-    /// An empty one.
+    /// Creates an empty buffer.
     package init() {}
 
-    /// Whether nothing more will come.
+    /// Whether the stream has ended.
     package var hasEnded: Bool { state.withLock { $0.isEnded } }
 
-    /// Everything so far.
+    /// The text received so far.
     package var text: String { String(decoding: state.withLock { $0.bytes }, as: UTF8.self) }
 
     package func add(_ bytes: Data) {
@@ -47,12 +47,12 @@ package final class GrowingText: Sendable {
         for waiter in waiters { waiter.resume() }
     }
 
-    /// The first whole line that begins with `start`.
+    /// Waits for the first complete line that begins with `start`.
     package func line(beginning start: String, within patience: Duration) async throws -> String {
         try await line(within: patience, "a line beginning '\(start)'") { $0.hasPrefix(start) }
     }
 
-    /// The first whole line that contains `part`.
+    /// Waits for the first complete line that contains `part`.
     package func line(containing part: String, within patience: Duration) async throws -> String {
         try await line(within: patience, "a line containing '\(part)'") { $0.contains(part) }
     }
@@ -66,12 +66,12 @@ package final class GrowingText: Sendable {
         }
     }
 
-    /// Everything, once the other end is closed.
+    /// Waits for the stream to end and returns all of its text.
     package func whole(within patience: Duration) async throws -> String {
         try await first(within: patience, "its end") { text, isEnded in isEnded ? text : nil }
     }
 
-    /// What `find` finds as the text grows.
+    /// Calls `find` each time the text grows, until it returns a value.
     private func first(
         within patience: Duration, _ what: String, _ find: @escaping @Sendable (String, Bool) -> String?
     ) async throws -> String {
@@ -99,7 +99,7 @@ package final class GrowingText: Sendable {
         return found
     }
 
-    /// Returns when there are more bytes, at the end, and when the task is cancelled.
+    /// Waits until there are more than `count` bytes, the stream ends or the task is cancelled.
     private func waitForMore(than count: Int) async {
         let number = state.withLock { state in
             state.lastWaiter += 1

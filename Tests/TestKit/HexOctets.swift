@@ -1,13 +1,13 @@
 import Basics
 
-/// A text of a test that should be hexadecimal digits.
+/// A test string that is not valid hexadecimal.
 package struct HexError: Error, CustomStringConvertible {
     let text: String
 
     package var description: String { "no octets of two hexadecimal digits each: \(text.prefix(80))" }
 }
 
-/// Octets as two hexadecimal digits each; blanks between them are passed over.
+/// Decodes pairs of hexadecimal digits, ignoring spaces.
 package func octets(hex: String) throws(HexError) -> [UInt8] {
     guard let octets = HexText.decode(hex.utf8.filter { $0 != UInt8(ascii: " ") }) else { throw HexError(text: hex) }
     return octets

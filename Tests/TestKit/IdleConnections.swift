@@ -1,7 +1,7 @@
 package import NIOCore
 import NIOPosix
 
-/// Connections that say nothing, until they are closed.
+/// TCP connections that send nothing until they are closed.
 package struct IdleConnections: Sendable {
     private let channels: [any Channel]
 
@@ -13,7 +13,7 @@ package struct IdleConnections: Sendable {
     }
 
     package func close() async {
-        // The server may have closed some before.
+        // The server may already have closed some of them.
         for channel in channels { try? await channel.close() }
     }
 }

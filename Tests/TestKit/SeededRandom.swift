@@ -1,10 +1,9 @@
 import Basics
 import Foundation
 
-/// A generator whose whole sequence follows from its seed (SplitMix64), so that a failure can
-/// be repeated.
+/// A deterministic random number generator (SplitMix64), so that failures can be reproduced from the seed.
 package struct SeededRandom: RandomNumberGenerator {
-    /// What the sequence began with; put it into the message of every expectation.
+    /// The initial seed. Include it in the message of every expectation.
     package let seed: UInt64
     private var sequence: SplitMix64
 
@@ -36,20 +35,20 @@ package struct SeededRandom: RandomNumberGenerator {
         givenSeed ?? (usesFreshSeeds ? UInt64.random(in: .min ... .max) : FNV1a(test.utf8).value)
     }
 
-    /// How many times the usual number of rounds random tests make: `REGDNS_EFFORT`, usually 1.
+    /// The multiplier for the number of rounds in randomized tests: `REGDNS_EFFORT`, which defaults to 1.
     package static let effort = ProcessInfo.processInfo.environment["REGDNS_EFFORT"].flatMap { Int($0) } ?? 1
 
     package mutating func next() -> UInt64 { sequence.next() }
 
-    /// A number below `bound`, which is at least 1.
+    /// Returns a number in `0..<bound`. A `bound` below 1 is treated as 1.
     package mutating func below(_ bound: Int) -> Int { Int(next() % UInt64(max(bound, 1))) }
 
-    /// Bytes of every value.
+    /// Returns `count` random bytes.
     package mutating func bytes(_ count: Int) -> [UInt8] { (0..<count).map { _ in UInt8(truncatingIfNeeded: next()) } }
 
-    /// Between 0 and `count` octets of any value.
+    /// Returns between 0 and `count` random bytes.
     package mutating func octets(upTo count: Int) -> [UInt8] { bytes(Int.random(in: 0...count, using: &self)) }
 
-    /// True once in `times` on average.
+    /// Returns true with a probability of 1 in `times`.
     package mutating func oneIn(_ times: Int) -> Bool { Int.random(in: 0..<times, using: &self) == 0 }
 }

@@ -1,11 +1,12 @@
 package import RegistryStore
 import Synchronization
 
-/// A store elsewhere that is as a test says, in front of a registry that takes what it is not told to refuse.
+/// A fake external store whose status the test controls. It applies writes to a local registry unless the test rejects
+/// them.
 package final class StandInStore: ExternalStore {
-    /// Why a write is not taken; nil for those that are.
+    /// Returns the error with which to reject a write, or nil to accept it.
     package typealias Refusal = @Sendable ([Intent]) -> RegistryError?
-    /// Brings an instance in that the copy has not heard of.
+    /// Simulates fetching an instance that the local mirror does not have yet.
     package typealias Seek = @Sendable (Registry, Namespace, _ id: String) throws(RegistryError) -> Void
 
     private let registry: Registry
@@ -28,7 +29,7 @@ package final class StandInStore: ExternalStore {
         state = Mutex(status)
     }
 
-    /// One that is followed, or was not read yet.
+    /// Creates a store in the "watching" phase. `hasContent` is false if its initial read has not finished.
     package convenience init(
         _ registry: Registry, hasContent: Bool = true, takesSingleWrites: Bool = false,
         refusal: @escaping Refusal = { _ in nil }, seek: @escaping Seek = { _, _, _ in }
@@ -37,7 +38,7 @@ package final class StandInStore: ExternalStore {
         self.init(registry, status, takesSingleWrites: takesSingleWrites, refusal: refusal, seek: seek)
     }
 
-    // MARK: A store elsewhere
+    // MARK: ExternalStore
 
     package var status: ExternalStoreStatus { state.withLock { $0 } }
     package func change(_ body: (inout ExternalStoreStatus) -> Void) { state.withLock { body(&$0) } }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// An authority that issues certificates, by openssl; its folder goes with it.
+/// A test CA that issues certificates with openssl. Its directory is removed when it is released.
 package final class TestAuthority: Sendable {
     /// The paths of a certificate and its key.
     package struct Identity: Sendable {
@@ -8,7 +8,7 @@ package final class TestAuthority: Sendable {
         package let key: String
     }
 
-    /// Failed, with what openssl said.
+    /// A failure of openssl, with its error output.
     struct OpenSSLError: Error, CustomStringConvertible {
         let description: String
     }
@@ -33,17 +33,17 @@ package final class TestAuthority: Sendable {
 
     private static let newKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
 
-    /// The path of its own certificate.
+    /// The path of the CA certificate.
     package var certificate: String { path("ca.pem") }
 
-    /// A path in its folder.
+    /// Returns the path of a file in the CA's directory.
     package func path(_ file: String) -> String { "\(folder)/\(file)" }
 
-    /// Issues a certificate to a common name; one that was issued to it before is overwritten.
+    /// Issues a certificate, overwriting any earlier one with the same common name.
     ///
     /// - Parameters:
-    ///   - names: as openssl writes them: `DNS:a.test,IP:127.0.0.1`.
-    ///   - days: how long it is valid from now on; below 0 it has ended.
+    ///   - names: The subject alternative names in openssl syntax: `DNS:a.test,IP:127.0.0.1`.
+    ///   - days: The validity period from now. A negative value gives an expired certificate.
     package func issue(_ commonName: String, names: String, days: Int = 30) async throws -> Identity {
         let identity = Identity(certificate: path("\(commonName).pem"), key: path("\(commonName).key"))
         let (request, extensions) = (path("\(commonName).csr"), path("\(commonName).ext"))

@@ -1,6 +1,6 @@
 package import Foundation
 
-/// Files beside the tests' sources, so that tests need no resources in the bundle.
+/// Loads files from the `Tests` directory, so that tests need no bundle resources.
 package enum TestFiles {
     package static let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
 

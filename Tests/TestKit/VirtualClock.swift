@@ -1,7 +1,7 @@
 package import RegistryStore
 import Synchronization
 
-/// A clock that stands still until a test moves it.
+/// A clock that advances only when a test moves it.
 package final class VirtualClock: Sendable {
     private let milliseconds = Atomic<Int64>(1_000_000)
     /// Wall clock minus monotonic clock.
@@ -12,13 +12,13 @@ package final class VirtualClock: Sendable {
     /// Milliseconds on the monotonic clock.
     package var now: Int64 { milliseconds.load(ordering: .relaxed) }
 
-    /// Lets time pass on both clocks.
+    /// Advances both the monotonic clock and the wall clock.
     package func advance(milliseconds count: Int64) { milliseconds.add(count, ordering: .relaxed) }
 
-    /// Sets the wall clock off, as an operator or NTP would; the monotonic clock goes on.
+    /// Steps the wall clock, as an operator or NTP would, without affecting the monotonic clock.
     package func shiftWallClock(milliseconds count: Int64) { offset.add(count, ordering: .relaxed) }
 
-    /// The clock in the shape the store takes.
+    /// This clock as a `RegistryClock`.
     package var registryClock: RegistryClock {
         RegistryClock(
             monotonicMilliseconds: { self.now },

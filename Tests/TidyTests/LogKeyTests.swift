@@ -1,11 +1,11 @@
 import Testing
 
-/// What log lines carry beside their message is a table of the manual, for people who search and for programs.
-@Suite("Keys of log lines")
+/// Checks that the manual documents every log metadata key, because users and tools search by them.
+@Suite("Log metadata keys")
 struct LogKeyTests {
     private static let page = "docs/reference/metrics-and-logs.md"
 
-    /// Keys of dictionaries that are given to loggers, by the files that have them.
+    /// Returns the log metadata keys in `files`, each with the paths of the files that use it.
     static func keys(in files: [SourceTree.File]) -> [String: Set<String>] {
         var found: [String: Set<String>] = [:]
         for file in files {
@@ -14,7 +14,7 @@ struct LogKeyTests {
                     for key in Self.keys(of: part) { found[key, default: []].insert(file.path) }
                 }
             }
-            // Set one by one, or in the order in which the line has them.
+            // Also find keys that are assigned individually or listed as ordered pairs.
             for match in file.text.matches(of: /fields\["([a-z_-]+)"\] =/) where file.text.contains("Logger.Metadata") {
                 found[String(match.1), default: []].insert(file.path)
             }
@@ -32,7 +32,7 @@ struct LogKeyTests {
         return found
     }
 
-    /// Those of the literal that begins here.
+    /// Returns the keys of the dictionary literal whose contents start at `text`.
     private static func keys(of text: Substring) -> [String] {
         var depth = 1
         let literal = text.prefix { character in
@@ -43,7 +43,7 @@ struct LogKeyTests {
         return literal.matches(of: /"([A-Za-z_-]+)": "/).map { String($0.1) }
     }
 
-    /// The first column of the page's tables of keys.
+    /// The keys in the first column of the manual's tables.
     private static var documented: Set<String> {
         let text = SourceTree.files(below: "docs", ending: ["metrics-and-logs.md"]).first?.text ?? ""
         let tables = text.split(separator: "\n## Keys\n").last ?? ""
@@ -53,7 +53,7 @@ struct LogKeyTests {
         return Set(cells.flatMap { $0.matches(of: /`([a-z_-]+)`/).map { String($0.1) } })
     }
 
-    @Test("Every key is in the table, and the table has no other")
+    @Test("The manual lists exactly the keys that the code logs")
     func table() {
         let found = Self.keys(in: SourceTree.sources)
         #expect(found.count > 40)

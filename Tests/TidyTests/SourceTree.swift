@@ -12,12 +12,13 @@ enum SourceTree {
         let text: String
 
         var lines: [Substring] { text.split(separator: "\n", omittingEmptySubsequences: false) }
-        /// The second part of the path: a module's name for files of `Sources`.
+        /// The second path component, which is the module name for files in `Sources`.
         var module: String { path.split(separator: "/").dropFirst().first.map(String.init) ?? "" }
         var description: String { path }
     }
 
-    /// All files below a folder whose names end so, sorted by path; nothing below a hidden folder.
+    /// Returns the files below `folder` that have one of the suffixes, sorted by path. Hidden directories other than
+    /// `.ci` are skipped.
     static func files(below folder: String, ending suffixes: [String]) -> [File] {
         let start = root.appending(path: folder)
         guard let walk = FileManager.default.enumerator(at: start, includingPropertiesForKeys: nil) else { return [] }
@@ -38,9 +39,9 @@ enum SourceTree {
     static let tests = files(below: "Tests", ending: [".swift"])
 }
 
-/// Swift code without what is no code.
+/// Strips comments and string contents from Swift source.
 enum CodeText {
-    /// The text with comments and the insides of string literals blanked out; line breaks stay where they are.
+    /// Returns the source without comments and with string literals blanked, preserving line numbers.
     static func code(_ text: String) -> String {
         let source = Array(text.utf8)
         var result: [UInt8] = []

@@ -1,11 +1,11 @@
 import Testing
 
-/// The rules that no compiler checks. A failure names the file, the line, and the rule.
-@Suite("Tidiness")
+/// Project rules that the compiler does not check. A failure names the file, the line and the rule.
+@Suite("Source hygiene")
 struct TidyTests {
     // MARK: The import graph
 
-    /// What each module may import: the arrows of ARCHITECTURE.md. The door modules never import each other.
+    /// The modules that each module may import, as drawn in ARCHITECTURE.md. The API modules never import each other.
     static let allowedImports: [String: Set<String>] = [
         "Basics": ["Dispatch", "Synchronization"],
         "Cryptography": ["COpenSSL", "Synchronization"],
@@ -109,13 +109,13 @@ struct TidyTests {
     static let maxFileLines = 500
     static let maxLineLength = 120
 
-    @Test("Files are short", arguments: SourceTree.sources + SourceTree.tests)
+    @Test("Files stay within the line count limit", arguments: SourceTree.sources + SourceTree.tests)
     func fileLength(file: SourceTree.File) {
         let count = file.lines.count - (file.text.hasSuffix("\n") ? 1 : 0)
         #expect(count <= Self.maxFileLines, "\(file): split it by topic")
     }
 
-    @Test("Lines fit", arguments: SourceTree.sources + SourceTree.tests)
+    @Test("Lines stay within the column limit", arguments: SourceTree.sources + SourceTree.tests)
     func lineLength(file: SourceTree.File) {
         let long = file.lines.enumerated().filter { $0.element.count > Self.maxLineLength }.map { $0.offset + 1 }
         #expect(long.isEmpty, "\(file): longer than \(Self.maxLineLength) columns: lines \(long)")
@@ -123,7 +123,7 @@ struct TidyTests {
 
     // MARK: Unsafe code
 
-    /// The only files that may hold unsafe code. Each says by the word SAFETY why it is sound.
+    /// The only files that may contain unsafe code. Each must justify it in a SAFETY comment.
     static let unsafeFiles: Set<String> = [
         "Sources/Cryptography/AESGCM.swift",
         "Sources/Cryptography/HKDF.swift",
@@ -182,7 +182,7 @@ struct TidyTests {
         "Sources/regdns/Transfer/StreamFile.swift",
     ]
 
-    @Test("Unsafe code lives in its listed files", arguments: SourceTree.sources)
+    @Test("Unsafe code appears only in the listed files", arguments: SourceTree.sources)
     func unsafeCode(file: SourceTree.File) {
         let words = ["unsafe", "@unchecked", "nonisolated(unsafe)"]
         let code = CodeText.code(file.text)
@@ -206,11 +206,11 @@ struct TidyTests {
 
     // MARK: Traps
 
-    /// Force unwraps, forced casts and forced tries in the product. Lower it when one goes; never raise it without a
-    /// checked invariant and its reason beside it.
+    /// The number of force unwraps, forced casts and forced tries allowed in `Sources`. Raise it only for a checked
+    /// invariant that is explained in a comment.
     static let forceUnwrapsAllowed = 0
 
-    @Test("Force unwraps do not grow")
+    @Test("The number of force unwraps does not grow")
     func forceUnwraps() {
         let found = SourceTree.sources.flatMap { file in
             Self.forceUnwraps(in: CodeText.code(file.text)).map { "\(file):\($0)" }
@@ -243,7 +243,7 @@ struct TidyTests {
     }
 
     @Test(
-        "The finder finds",
+        "The force unwrap detector counts correctly",
         arguments: [
             ("a!", 1), ("f()![0]!", 2), ("a != b", 0), ("!a", 0), ("try! f()", 1), ("x as! Y", 1), ("a! == b", 1),
             ("(!a)", 0), ("#if !DEBUG", 0),
@@ -254,13 +254,12 @@ struct TidyTests {
 
     // MARK: Words
 
-    /// Words that mark unfinished work, and words that have no place in the project. Put together here so that this
-    /// file does not hold them.
+    /// Markers of unfinished work. They are concatenated so that this file does not match them.
     static let forbiddenWords = [
         "TO" + "DO", "FIX" + "ME", "X" + "XX", "not " + "implemented", "place" + "holder implementation",
     ]
 
-    @Test("No marks of unfinished work")
+    @Test("No file contains a marker of unfinished work")
     func words() {
         let folders = ["Sources", "Tests", "scripts", "zones", ".ci", "Benchmarks", "Fuzz"]
         var files = folders.flatMap {
@@ -276,7 +275,7 @@ struct TidyTests {
         }
     }
 
-    @Test("Traps on purpose are not reachable code of the product", arguments: SourceTree.sources)
+    @Test("Product code does not call fatalError", arguments: SourceTree.sources)
     func traps(file: SourceTree.File) {
         for (index, line) in CodeText.code(file.text).split(separator: "\n", omittingEmptySubsequences: false)
             .enumerated()

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Tokens
 
-/// Tokens of another library, by `Tests/Vectors/tokens.py`, with the keys that it has signed them with.
+/// Tokens and keys generated with another JWT library by `Tests/Vectors/tokens.py`.
 struct TokenVectors: Decodable, Sendable {
     struct Case: Decodable, Sendable, CustomTestStringConvertible {
         let title: String
@@ -12,7 +12,7 @@ struct TokenVectors: Decodable, Sendable {
         let keys: String
         let token: String
         let namespace: String?
-        /// A part of the reason.
+        /// A substring of the expected rejection reason, or nil if the token is valid.
         let fault: String?
 
         var testDescription: String { title }
@@ -37,7 +37,7 @@ struct TokenKeysTests {
 
     init() throws { vectors = try TokenVectors.all.get() }
 
-    @Test("Tokens of another library are taken, or refused for the right reason", arguments: TokenVectors.cases)
+    @Test("Tokens from another library are accepted, or rejected for the right reason", arguments: TokenVectors.cases)
     func tokens(given: TokenVectors.Case) throws {
         let keys = try vectors.keys(given.keys)
         do throws(TokenFault) {
@@ -47,12 +47,12 @@ struct TokenKeysTests {
         } catch {
             let fault = try #require(given.fault, "\(error)")
             #expect("\(error)".contains(fault), "\(error)")
-            // Only then may it be a token of another kind.
+            // Only a token that is not a JWT may be passed on to another authentication method.
             #expect(error.isOfAnotherKind == (fault == "not a JWT"))
         }
     }
 
-    @Test("No good token stays good when anything in it is changed")
+    @Test("Any modification invalidates a valid token")
     func edits() throws {
         var random = SeededRandom(test: "edited tokens")
         let letters = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.=+/ ".utf8)
@@ -77,7 +77,7 @@ struct TokenKeysTests {
     }
 
     @Test(
-        "What is no token may be one of another kind, but for its length",
+        "Text that is not a JWT may be another kind of token, unless it is too long",
         arguments: [
             "", ".", "..", "...", "abc", "a.b.c", "default", "e30.e30", "e30.e30.e30.e30", "e30=.e30.", "é.é.é",
         ])
@@ -90,7 +90,7 @@ struct TokenKeysTests {
         #expect(long == .tooLong(TokenKeys.octetsMax + 1))
     }
 
-    // MARK: The examples of the standards
+    // MARK: RFC examples
 
     struct Example: Sendable {
         let source: String
@@ -137,7 +137,7 @@ struct TokenKeysTests {
     ]
 
     @Test(
-        "The examples of RFC 7515 are signed by their keys, ended in 2011, and are for no namespace",
+        "The RFC 7515 examples have valid signatures, but expired in 2011 and name no namespace",
         arguments: examples)
     func standards(example: Example) throws {
         let keys = try TokenKeys(file: Array(example.key.utf8))
@@ -146,15 +146,15 @@ struct TokenKeysTests {
         #expect(ended == .expired(0))
         let nobody = #expect(throws: TokenFault.self) { try keys.claims(of: example.token, at: end - 1) }
         #expect(nobody == .claim("namespace", expected: "a non-empty string"))
-        // RFC 7519 §6.1: the same without a signature.
+        // RFC 7519 §6.1: the same claims, unsigned.
         let unsigned = #expect(throws: TokenFault.self) {
             try keys.claims(of: "eyJhbGciOiJub25lIn0.\(Self.body).", at: end - 1)
         }
         #expect(unsigned == .algorithm("\"none\""))
     }
 
-    /// RFC 8037 §A.4, whose body is no JSON.
-    @Test("The example of EdDSA is signed by its key")
+    /// The example from RFC 8037 §A.4. Its payload is not JSON, so only the signature is checked.
+    @Test("The EdDSA example has a valid signature")
     func edwards() throws {
         let file = #"{"kty":"OKP","crv":"Ed25519","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}"#
         let key = try #require(TokenKeys(file: Array(file.utf8)).keys.first)
@@ -169,7 +169,7 @@ struct TokenKeysTests {
     // MARK: Files
 
     @Test(
-        "A file without a key that can be used says what is wrong with it",
+        "A file without a usable key is rejected with a reason",
         arguments: [
             ("", "no public key"), ("abc", "no public key"),
             ("-----BEGIN PUBLIC KEY-----\nAAAA\n", "key 1 is not a valid public key"),

@@ -7,7 +7,7 @@ import Testing
 struct TokenMemoryTests {
     private static func hash(_ number: Int) -> TokenHash { TokenHash("token \(number)") }
 
-    @Test("A token is known until it ends")
+    @Test("A token is cached until it expires")
     func ends() {
         var memory = TokenMemory<Int>()
         #expect(memory.content(of: Self.hash(1), at: 0) == nil)
@@ -20,7 +20,7 @@ struct TokenMemoryTests {
         #expect(memory.content(of: Self.hash(2), at: 0) == nil)
     }
 
-    @Test("At the bound those go that nobody asks for")
+    @Test("A full cache evicts the tokens that are not in use")
     func bound() {
         var memory = TokenMemory<Int>(bound: 20)
         memory.keep(0, until: nil, of: Self.hash(0))
@@ -39,7 +39,7 @@ struct TokenMemoryTests {
         return counts
     }
 
-    @Test("A password has its hash, and no other has")
+    @Test("A password hash matches only its own password")
     func passwords() throws {
         let hash = try PasswordHash(of: "päss word")
         let read = try #require(PasswordHash(hash.description))
@@ -55,7 +55,7 @@ struct TokenMemoryTests {
         ] { #expect(PasswordHash(text) == nil, "\(text)") }
     }
 
-    @Test("Users stand in lines, and a wrong line is named")
+    @Test("A user file round-trips, and errors name the invalid line")
     func users() throws {
         let hash = "$scrypt$ln=1,r=1,p=1$YQ$AAAAAAAAAAAAAAAAAAAAAA"
         let password = try #require(PasswordHash(hash))
@@ -65,7 +65,7 @@ struct TokenMemoryTests {
         #expect(file.users.count == 2 && user.namespace == "#t%")
         #expect(user.prefixes == [Array("/x y/".utf8), Array("/z".utf8)])
         #expect(file.users["root"]?.prefixes == [] && file.users["root"]?.namespace == "default")
-        // Separators of lines for texts, and an accent that would join the blank before it.
+        // Unicode line separators, and a combining accent that would merge with the preceding space.
         let odd = ["a\u{2028}b\u{85}", "\u{301}x"]
         let read = try UserFile(UserFile.line(name: odd[0], password: password, namespace: odd[1], prefixes: odd))
         #expect(read.users[odd[0]]?.namespace == odd[1] && read.users[odd[0]]?.prefixes == odd.map { Array($0.utf8) })
@@ -79,7 +79,7 @@ struct TokenMemoryTests {
         }
     }
 
-    @Test("Octets have one text in base64url, and no other is read")
+    @Test("Base64url decoding accepts only the canonical encoding")
     func base64URL() {
         var random = SeededRandom(test: "base64url")
         for _ in 0..<200 {
@@ -90,7 +90,7 @@ struct TokenMemoryTests {
                 #expect(Base64URL.decode((text + more).utf8) == nil)
             }
         }
-        // RFC 4648 §10, and bits that belong to nothing.
+        // A vector from RFC 4648 §10, then invalid characters, lengths and trailing bits.
         #expect(Base64URL.encode("foobar".utf8) == "Zm9vYmFy" && Base64URL.encode([0xfb, 0xff]) == "-_8")
         for text in ["-_9", "+/8", "A", "AB", "AAB"] { #expect(Base64URL.decode(text.utf8) == nil, "\(text)") }
     }

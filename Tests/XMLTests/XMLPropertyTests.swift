@@ -2,7 +2,7 @@ import RegdnsTestKit
 import Testing
 import XML
 
-/// Documents made by chance.
+/// Property tests with random documents.
 struct XMLPropertyTests {
     private static let characters: [Unicode.Scalar] = [
         "a", "Z", "0", "_", "-", " ", "\t", "\n", "\r", "&", "<", ">", "\"", "'", ";", "#", "]", "é", "\u{2028}", "🙂",
@@ -26,7 +26,7 @@ struct XMLPropertyTests {
         return element
     }
 
-    @Test("what is written is read as it was", arguments: 0..<20 * SeededRandom.effort)
+    @Test("Written documents parse to the same elements", arguments: 0..<20 * SeededRandom.effort)
     func roundTrip(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         for _ in 0..<100 {
@@ -37,7 +37,7 @@ struct XMLPropertyTests {
         }
     }
 
-    @Test("any bytes are read or refused, and what is read survives writing", arguments: 0..<40 * SeededRandom.effort)
+    @Test("Arbitrary bytes are parsed or rejected, and parsed documents round-trip", arguments: 0..<40 * SeededRandom.effort)
     func fuzz(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let tokens = [

@@ -7,7 +7,7 @@ struct XMLReaderTests {
     }
 
     @Test(
-        "documents are read",
+        "Valid documents are parsed",
         arguments: [
             ("<a/>", XMLElement("a")),
             ("<a></a >", XMLElement("a")),
@@ -25,7 +25,7 @@ struct XMLReaderTests {
     }
 
     @Test(
-        "what is refused is refused with its place and a reason",
+        "Invalid documents are rejected with an offset and a reason",
         arguments: [
             ("", 0, "the document has no root element"), ("  <!-- -->", 10, "the document has no root element"),
             ("<a>", 3, "<a> is not closed"), ("<a", 2, "<a is missing its \">\""),
@@ -49,7 +49,7 @@ struct XMLReaderTests {
     }
 
     @Test(
-        "other encodings are named",
+        "Encodings other than UTF-8 are rejected by name",
         arguments: [
             ([0xff, 0xfe, 0x3c, 0x00], "UTF-16"), ([0xfe, 0xff, 0x00, 0x3c], "UTF-16"), ([0x3c, 0x00], "UTF-16"),
             ([0x00, 0x3c], "UTF-16"), ([0x3c, 0x61, 0x3e, 0xe9], "invalid UTF-8"),
@@ -60,7 +60,7 @@ struct XMLReaderTests {
         #expect(error?.reason.contains("as UTF-8") == true)
     }
 
-    @Test("size, depth, elements and attributes are bounded")
+    @Test("Size, depth, elements and attributes are limited")
     func bounds() throws {
         var limits = XMLLimits()
         (limits.bytes, limits.depth, limits.elements, limits.attributes) = (60, 3, 5, 2)
@@ -72,12 +72,12 @@ struct XMLReaderTests {
         ] {
             #expect(throws: XMLError.self, "\(text)") { try parse(text, limits) }
         }
-        // Neither takes long, nor a stack.
+        // Both must fail quickly and without overflowing the stack.
         #expect(throws: XMLError.self) { try parse(String(repeating: "<a>", count: 300_000)) }
         #expect(throws: XMLError.self) { try parse("<a>" + String(repeating: "<b/>", count: 200_000) + "</a>") }
     }
 
-    @Test("text is escaped, and what XML has no character for is replaced")
+    @Test("Text is escaped, and invalid XML characters are replaced")
     func writing() {
         var xml = XMLWriter()
         xml.begin("a", attributes: [XMLAttribute("b", "\"<&>\n\t'")])

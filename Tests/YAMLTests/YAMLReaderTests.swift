@@ -9,7 +9,7 @@ struct YAMLReaderTests {
         try YAMLReader.read(Array(text.utf8), limits: limits)
     }
 
-    /// A value in short: `{key: text, …}`, `[…]`, quoted texts in quotes, `-` for nothing.
+    /// Formats a value compactly: `{key: text, …}`, `[…]`, quoted scalars in quotes, and `-` for null.
     private func short(_ value: YAMLValue) -> String {
         if value.isNothing { return "-" }
         return switch value.content {
@@ -20,7 +20,7 @@ struct YAMLReaderTests {
     }
 
     @Test(
-        "Values keep their form, their order and their quotes",
+        "Values preserve their structure, order and quoting",
         arguments: [
             ("a: 1\nb: '1'\nc: \"1\"\nd: |\n  1\n", "{a: 1, b: '1', c: '1', d: '1\n'}"),
             ("z: 1\na: [true, ~, {b: null}, [], {}]\n", "{z: 1, a: [true, -, {b: -}, [], {}]}"),
@@ -39,7 +39,7 @@ struct YAMLReaderTests {
         #expect(try read(text).map(short) == expected)
     }
 
-    @Test("Values and keys know their places")
+    @Test("Values and keys have their line and column")
     func places() throws {
         let root = try #require(try read("a:\n  - x\n  -  {k: v}\n"))
         guard case .map(let members) = root.content, case .list(let values)? = members.first?.value.content,
@@ -54,19 +54,19 @@ struct YAMLReaderTests {
         #expect(inner.map(\.value.place) == [YAMLPlace(line: 3, column: 10)])
     }
 
-    /// Each line stands for nine times the one before.
+    /// Each line expands to nine copies of the previous one.
     private static let laughs =
         "a0: &a0 [x, x, x, x, x, x, x, x, x]\n"
         + (1...9).map { line in
             "a\(line): &a\(line) [" + Array(repeating: "*a\(line - 1)", count: 9).joined(separator: ", ") + "]\n"
         }.joined()
 
-    /// Each line puts a list around the one before.
+    /// Each line wraps the previous one in a list.
     private static let russianDolls =
         "a0: &a0 [x]\n" + (1...99).map { "a\($0): &a\($0) [*a\($0 - 1)]\n" }.joined()
 
     @Test(
-        "What is wrong is told with its place",
+        "Errors report their line and column",
         arguments: [
             ("a: ä\u{1}", 1, 5, "is not valid YAML: control characters are not allowed"),
             ("a: 1\nb: c: d", 2, 5, "is not valid YAML: mapping values are not allowed in this context"),
@@ -84,7 +84,7 @@ struct YAMLReaderTests {
         #expect(throws: YAMLError(place: YAMLPlace(line: line, column: column), reason: reason)) { try read(text) }
     }
 
-    @Test("The bounds are what they say")
+    @Test("Limits are enforced exactly")
     func bounds() throws {
         var limits = YAMLLimits()
         limits.values = 5
@@ -100,7 +100,7 @@ struct YAMLReaderTests {
         #expect(throws: YAMLError.self) { try read("a: [[]]", limits) }
     }
 
-    @Test("Whatever is in a file, it is read or refused with a place in it")
+    @Test("Arbitrary input is parsed, or rejected with a valid location")
     func anything() {
         var random = SeededRandom(test: #function)
         let pieces = [
@@ -121,7 +121,7 @@ struct YAMLReaderTests {
         }
     }
 
-    @Test("Nothing in a file is nothing to read", arguments: ["", "\n\n", "# nothing\n"])
+    @Test("An empty file has no value", arguments: ["", "\n\n", "# nothing\n"])
     func empty(text: String) throws {
         #expect(try read(text) == nil)
     }

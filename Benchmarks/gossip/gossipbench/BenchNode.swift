@@ -10,15 +10,15 @@ import Synchronization
 /// Seconds on the monotonic clock.
 func now() -> Double { Double(NIODeadline.now().uptimeNanoseconds) / 1e9 }
 
-/// What a node saw.
+/// Records the membership events and messages that one node observes.
 final class Sight: Sendable {
     struct Content: Sendable {
         var members: Set<NodeName> = []
-        /// When each name was seen to go last, and to change last.
+        /// When each member was last seen to leave or fail, and last seen to update its metadata.
         var gone: [NodeName: Double] = [:]
         var updated: [NodeName: Double] = [:]
         var deaths = 0
-        /// When each message, or key of a registration, came first.
+        /// When each message or registration key first arrived.
         var heard: [[UInt8]: Double] = [:]
         var copies = 0
     }
@@ -43,7 +43,7 @@ final class Sight: Sendable {
     }
 }
 
-/// Passes on what is new, once.
+/// A gossip application that rebroadcasts each new message once.
 struct Relaying: GossipApplication {
     let sight: Sight
 
@@ -69,11 +69,11 @@ extension Sight: RegistryObserver {
     }
 }
 
-/// One member and what it saw.
+/// One cluster member and its observations.
 final class BenchNode: Sendable {
-    /// Sixteen octets: AES-128. mlbench has the same.
+    /// A 16-byte key (AES-128). mlbench uses the same one.
     private static let key = Array("regdns-benchmark".utf8)
-    /// Two threads for all nodes, as Go has for two processors.
+    /// Two threads for all nodes, to match Go on two processors.
     private static let loops = MultiThreadedEventLoopGroup(numberOfThreads: 2)
 
     let node: GossipNode
@@ -118,7 +118,7 @@ final class BenchNode: Sendable {
         self.sight = sight
         registry = replication?.registry
         service = replication?.service
-        // Nobody knows this node yet, so that no event was missed but its own.
+        // No peer knows this node yet, so the only event missed is its own join.
         sight.see { _ = $0.members.insert(node.name) }
         let events = try await node.events()
         var tasks = [Task { for await event in events { sight.take(event) } }]
@@ -131,13 +131,13 @@ final class BenchNode: Sendable {
         guard !joined.isEmpty else { throw Stuck(description: "\(name) could not join \(other.name)") }
     }
 
-    /// Closes all sockets without a word.
+    /// Closes all sockets without sending a leave message.
     func stop() async {
         await node.shutdown()
         for task in tasks { task.cancel() }
     }
 
-    /// Deliveries by the gossip, doubled ones included: messages, or operations of announcements.
+    /// The number of gossip deliveries, including duplicates: messages, or announced operations when replicating.
     var copies: Int {
         guard let counters = service?.status.counters else { return sight.see { $0.copies } }
         return counters.applied + counters.known

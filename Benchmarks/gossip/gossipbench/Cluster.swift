@@ -15,7 +15,8 @@ struct Cluster: Sendable {
                 replicates: options.replicates))
     }
 
-    /// Starts nodes that know each other: all join the first, twice, for only then it knows all of them.
+    /// Starts a fully connected cluster. Every node joins the first one twice, because the first node knows all members
+    /// only after the first round.
     static func form(_ cluster: Int, _ options: Options) async throws -> Cluster {
         var formed = Cluster()
         for number in 0..<options.nodes { try await formed.add(cluster, number, options) }
@@ -28,9 +29,9 @@ struct Cluster: Sendable {
         return formed
     }
 
-    /// Waits until everybody sees that many.
+    /// Waits until every node sees `count` members.
     ///
-    /// - Returns: seconds; nil when time is over.
+    /// - Returns: The elapsed seconds, or nil on timeout.
     func untilFull(_ count: Int, within patience: Double) async throws -> Double? {
         let began = now()
         while now() - began < patience {
@@ -40,17 +41,17 @@ struct Cluster: Sendable {
         return nil
     }
 
-    /// Ends all at once, so that nobody takes the others for dead.
+    /// Stops all nodes concurrently, so that none declares the others dead.
     func stop() async {
         await withDiscardingTaskGroup { group in
             for node in nodes { group.addTask { await node.stop() } }
         }
     }
 
-    /// How often somebody was declared dead, by anybody.
+    /// The number of leave and failure events, summed over all nodes.
     var deaths: Int { nodes.reduce(0) { sum, node in sum + node.sight.see { $0.deaths } } }
 
-    /// Milliseconds that others than one needed to hear of something, sorted.
+    /// The sorted times, in milliseconds, that the nodes other than `by` took to learn of a change.
     func times(besides by: Int, since at: Double, _ heard: (Sight.Content) -> Double?) -> [Double] {
         nodes.enumerated().compactMap { number, node in
             guard number != by, let when = node.sight.see({ heard($0) }), when >= at else { return nil }

@@ -1,8 +1,8 @@
 import Foundation
 import RegistryStore
 
-/// Measures nodes of regdns as mlbench measures memberlist's: on real loopback sockets, sealed with a raw key,
-/// compressed, with LAN timers. What was measured goes to standard output, one JSON object a line.
+/// Measures regdns nodes the way mlbench measures memberlist: on real loopback sockets, encrypted with a raw key,
+/// compressed, with LAN timers. Prints one JSON object per measurement to standard output.
 @main
 struct GossipBench {
     static func main() async throws {
@@ -25,27 +25,27 @@ struct BadOption: Error, CustomStringConvertible {
     init(_ expected: String) { description = "gossipbench: expected \(expected)" }
 }
 
-/// Something took longer than any sane run.
+/// Thrown when a step takes far longer than in any healthy run.
 struct Stuck: Error, CustomStringConvertible {
     let description: String
 }
 
 struct Options: Sendable {
-    /// Nodes of a cluster.
+    /// The number of nodes per cluster.
     var nodes = 16
-    /// Kills, changes or joins, one after another, in each cluster.
+    /// The number of consecutive kills, changes or joins in each cluster.
     var trials = 1
-    /// Clusters at the same time.
+    /// The number of clusters that run concurrently.
     var clusters = 1
-    /// How long `idle` counts.
+    /// How long the `idle` scenario measures.
     var seconds = 30.0
     /// Seconds between changes.
     var gap = 2.0
-    /// `change`: a message, the metadata, or a registration.
+    /// What the `change` scenario sends: a message, metadata or a registration.
     var kind = "message"
     /// Whether the nodes replicate registries.
     var replicates = false
-    /// Of a single node: its name, its address, whom it joins.
+    /// For the `node` scenario: the node's name, its bind address and the addresses to join.
     var name = ""
     var bind = ""
     var join = ""
@@ -83,7 +83,7 @@ struct Options: Sendable {
     }
 }
 
-/// Prints one measurement. Dictionaries of numbers, texts, lists and nothing.
+/// Prints one measurement as a line of JSON.
 func say(_ fields: [String: any Sendable]) throws {
     let data = try JSONSerialization.data(withJSONObject: fields, options: .sortedKeys)
     FileHandle.standardOutput.write(data + Data("\n".utf8))
@@ -91,10 +91,10 @@ func say(_ fields: [String: any Sendable]) throws {
 
 func pause(_ seconds: Double) async throws { try await Task.sleep(for: .seconds(seconds)) }
 
-/// Waits somewhere within the period of a probe, so that trials do not begin in step.
+/// Sleeps for a random part of a probe interval, so that trials do not start in phase with the probes.
 func jitter() async throws { try await pause(.random(in: 0..<1)) }
 
-/// Seconds that this process spent on CPUs.
+/// The CPU time of this process in seconds.
 func cpuSeconds() -> Double {
     var time = timespec()
     // SAFETY: `time` is a live local that the call fills.

@@ -3,7 +3,7 @@ import Memberlist
 import RegistryStore
 import Replication
 
-/// Closes the sockets of one node after another, and waits until all others know.
+/// Kills one node after another by closing its sockets, and measures how long the others take to notice.
 func kill(_ options: Options) async throws {
     try await withThrowingTaskGroup { group in
         for number in 0..<options.clusters { group.addTask { try await kill(options, cluster: number) } }
@@ -36,7 +36,7 @@ private func kill(_ options: Options, cluster number: Int) async throws {
     await cluster.stop()
 }
 
-/// Sends one message of 100 octets to all at a time, changes the metadata of one node, or registers one instance.
+/// Measures how fast a change spreads: a 100-byte broadcast, a metadata update or a registration.
 func change(_ options: Options) async throws {
     let cluster = try await Cluster.form(0, options)
     try await pause(3)
@@ -106,7 +106,7 @@ func join(_ options: Options) async throws {
 /// memberlist's first periodic push/pull comes after up to 90 s at 64 nodes.
 private let settleSeconds = 95.0
 
-/// Counts what nodes send while nothing happens.
+/// Measures the traffic of an idle cluster.
 func idle(_ options: Options) async throws {
     let cluster = try await Cluster.form(0, options)
     try await pause(settleSeconds)
@@ -132,7 +132,7 @@ func idle(_ options: Options) async throws {
     await cluster.stop()
 }
 
-/// One node in a process of its own, which prints what it sees.
+/// Runs a single node in this process and prints its membership events.
 func single(_ options: Options) async throws {
     guard let bind = address(options.bind) else { throw BadOption("an address for --bind") }
     let node = try await BenchNode.start(options.name, at: bind, replicates: options.replicates)
@@ -155,7 +155,7 @@ func single(_ options: Options) async throws {
     }
 }
 
-/// `1.2.3.4:5`.
+/// Parses an address of the form `1.2.3.4:5`.
 private func address(_ text: some StringProtocol) -> GossipAddress? {
     let parts = text.split(separator: ":")
     guard parts.count == 2, let port = UInt16(parts[1]) else { return nil }

@@ -1,4 +1,4 @@
-// The system's OpenSSL 3 as a module, with functions for what it has as macros only: Swift cannot call those.
+// The system's OpenSSL 3, with wrapper functions for the macros that Swift cannot call.
 #pragma once
 #include <openssl/core_names.h>
 #include <openssl/ec.h>
@@ -17,8 +17,8 @@ static inline int copenssl_no_password(char *buffer, int size, int writing, void
     (void)buffer, (void)size, (void)writing, (void)argument;
     return -1;
 }
-/// The first private key of a PEM text; NULL when there is none, or only an encrypted one: OpenSSL would ask for its
-/// password at the terminal.
+/// Returns the first private key in a PEM text, or NULL if there is none or it is encrypted. The password callback
+/// stops OpenSSL from prompting at the terminal.
 static inline EVP_PKEY *copenssl_private_key(const void *pem, int count) {
     BIO *text = BIO_new_mem_buf(pem, count);
     EVP_PKEY *key = text ? PEM_read_bio_PrivateKey(text, NULL, copenssl_no_password, NULL) : NULL;
@@ -26,19 +26,19 @@ static inline EVP_PKEY *copenssl_private_key(const void *pem, int count) {
     return key;
 }
 
-/// Whether a PEM text ended where another element could have begun, and not within one.
+/// Returns whether the error means that a PEM text ended cleanly between blocks.
 static inline int copenssl_is_pem_end(unsigned long error) {
     return ERR_GET_LIB(error) == ERR_LIB_PEM && ERR_GET_REASON(error) == PEM_R_NO_START_LINE;
 }
-/// The number of a libssl error, SSL_R_…; 0 for those of others.
+/// Returns the SSL_R_… reason of a libssl error, or 0 for errors from other libraries.
 static inline int copenssl_tls_reason(unsigned long error) {
     return ERR_GET_LIB(error) == ERR_LIB_SSL ? ERR_GET_REASON(error) : 0;
 }
 
-/// Frees what OpenSSL has allocated for its caller.
+/// Frees memory that OpenSSL allocated for the caller.
 static inline void copenssl_free(void *memory) { OPENSSL_free(memory); }
 
-/// Raises the oldest protocol version that is spoken; one that the system's configuration has raised higher stays.
+/// Raises the minimum protocol version. A higher minimum from the system configuration is preserved.
 static inline int copenssl_demand_version(SSL_CTX *context, int version) {
     return SSL_CTX_get_min_proto_version(context) >= version || SSL_CTX_set_min_proto_version(context, version);
 }
@@ -60,14 +60,14 @@ static inline int copenssl_take_name(SSL *ssl, int *alert, void *argument) {
     (void)ssl, (void)alert, (void)argument;
     return SSL_TLSEXT_ERR_OK;
 }
-/// Makes a server take any name that clients ask for. OpenSSL keeps it in a session only when somebody has taken it.
+/// Makes a server accept any SNI name. OpenSSL stores the name in the session only if a callback accepts it.
 static inline void copenssl_take_names(SSL_CTX *context) {
     SSL_CTX_set_tlsext_servername_callback(context, copenssl_take_name);
 }
 
-/// Chooses, by ALPN, the first of our protocols that the client offers; without one the handshake fails.
+/// Selects the first of our ALPN protocols that the client offers. The handshake fails if there is none.
 ///
-/// `own` is a list of names with their lengths before them, and a zero at its end.
+/// `own` is a NUL-terminated list of length-prefixed protocol names.
 static inline int copenssl_select_protocol(const unsigned char **chosen, unsigned char *chosen_count, const char *own,
                                            const unsigned char *offered, unsigned offered_count) {
     int result = SSL_select_next_proto((unsigned char **)chosen, chosen_count, (const unsigned char *)own,
@@ -75,7 +75,7 @@ static inline int copenssl_select_protocol(const unsigned char **chosen, unsigne
     return result == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
-/// Makes an empty memory BIO say "later" and not "end".
+/// Makes reads from an empty memory BIO report "retry" instead of end of file.
 static inline void copenssl_wait_when_empty(BIO *bio) { BIO_set_mem_eof_return(bio, -1); }
 
 static inline int copenssl_count(const GENERAL_NAMES *names) { return sk_GENERAL_NAME_num(names); }

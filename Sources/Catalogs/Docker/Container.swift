@@ -1,10 +1,9 @@
 package import JSON
 import RegistryStore
 
-/// A container, as far as its registrations follow from it, as a Docker engine describes it
-/// (`GET /containers/{id}/json`).
+/// The fields of Docker's `GET /containers/{id}/json` that determine a container's registrations.
 package struct Container: Hashable, Sendable {
-    /// Where a port of the container is reached from outside.
+    /// The host address and port at which a container port is published.
     struct Binding: Hashable, Sendable {
         let address: String
         /// Empty when the port is not published.
@@ -14,39 +13,39 @@ package struct Container: Hashable, Sendable {
     }
 
     package let id: String
-    /// Without the slash that engines write before it.
+    /// The name without Docker's leading slash.
     let name: String
     let image: String
-    /// `NAME=VALUE` as it was given, in its order.
+    /// The `NAME=VALUE` variables in their original order.
     let environment: [String]
     let labels: [String: String]
-    /// Tags that all containers get, separated by commas, with what the template makes of this one.
+    /// The comma-separated tags for all containers, with the template expanded for this one.
     let commonTags: String
-    /// Why there are none, where the template asks for what the container does not have.
+    /// Why the tag template failed for this container, if it did.
     let tagProblem: String?
-    /// `80/tcp`: ports that the image or its user names, published or not.
+    /// The exposed ports, such as `80/tcp`, whether published or not.
     let exposedPorts: [String]
-    /// The first binding of each port that the engine has looked at.
+    /// The first binding of each port in `NetworkSettings.Ports`.
     let bindings: [String: Binding]
     /// `default`, `bridge`, `host`, `none`, the name of a network, or `container:` and an id.
     let networkMode: String
-    /// Address in the default network; empty outside of it.
+    /// The address in the default bridge network; empty if it is not attached.
     let bridgeAddress: String
     /// Addresses by network.
     let networkAddresses: [String: String]
 
-    /// Also true for a container that is paused. One between two attempts to start has no ports, and does not run.
+    /// True for a paused container. False while it is restarting, since it has no ports then.
     package let isRunning: Bool
     let isPaused: Bool
-    /// What its own health check says: `healthy`, `unhealthy`, `starting`; empty without one.
+    /// The `HEALTHCHECK` status: `healthy`, `unhealthy` or `starting`; empty without a check.
     let health: String
     /// The interval of its `HEALTHCHECK`; nil without one.
     let healthCheckInterval: Duration?
     package let exitCode: Int64
-    /// When it ended last, in milliseconds since 1970; nil when it never has.
+    /// When it last exited, in Unix milliseconds; nil if it never has.
     package let endedAt: Int64?
 
-    /// Nil when it is no description of a container.
+    /// Returns nil if `json` does not describe a container.
     package init?(_ json: JSONValue, tags: TagTemplate = .none) {
         guard let id = json.member("Id")?.stringValue, let name = json.member("Name")?.stringValue, !id.isEmpty,
             let config = json.member("Config"), let network = json.member("NetworkSettings")
@@ -68,7 +67,7 @@ package struct Container: Hashable, Sendable {
         networkMode = json.member("HostConfig")?.text("NetworkMode") ?? ""
         networkAddresses = network.members("Networks").mapValues { $0.text("IPAddress") }
         let address = network.text("IPAddress")
-        // Newer engines say it of the network alone.
+        // Newer engines report the address only per network.
         bridgeAddress = address.isEmpty ? networkAddresses["bridge"] ?? "" : address
         let state = json.member("State")
         let isRestarting = state?.member("Restarting")?.boolValue ?? false
@@ -77,7 +76,7 @@ package struct Container: Hashable, Sendable {
         health = state?.member("Health")?.text("Status") ?? ""
         healthCheckInterval = config.member("Healthcheck").flatMap(Self.interval)
         exitCode = state?.member("ExitCode")?.int64Value ?? 0
-        // Engines write the year 1 for never.
+        // Docker reports the year 1 for a container that never exited.
         let end = CivilTime.unixMilliseconds(rfc3339: state?.text("FinishedAt") ?? "") ?? 0
         endedAt = end > 0 ? end : nil
     }
@@ -100,14 +99,14 @@ package struct Container: Hashable, Sendable {
         networkMode.hasPrefix("container:") ? String(networkMode.dropFirst("container:".count)) : nil
     }
 
-    /// Whether it ended by itself and with an error: not stopped, and not ended by a signal.
+    /// Whether it exited with an error code rather than because of a signal.
     package var hasFailed: Bool { !isRunning && exitCode != 0 && exitCode & 128 == 0 }
 }
 
 extension JSONValue {
     fileprivate func text(_ name: String) -> String { member(name)?.stringValue ?? "" }
 
-    /// What a member has by names that are free, in which letter case counts.
+    /// Returns the object field `name` as a dictionary with case-sensitive keys.
     fileprivate func members(_ name: String) -> [String: JSONValue] {
         guard case .object(let members)? = member(name) else { return [:] }
         return Dictionary(members.map { ($0.0, $0.1) }) { $1 }

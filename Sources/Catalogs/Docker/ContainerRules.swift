@@ -1,16 +1,17 @@
 import Basics
 package import RegistryStore
 
-/// How containers become registrations: by the rules of Registrator, whose flags are named at each.
+/// Maps containers to registrations by Registrator's rules. Each option names the matching Registrator flag.
 package struct ContainerRules: Hashable, Sendable {
-    /// A container with what it takes from others.
+    /// A container plus the context needed to register it.
     package struct Seen: Hashable, Sendable {
         package let container: Container
         /// The address of this machine; nil when its name does not resolve.
         let hostAddress: String?
         /// The container whose network it uses.
         let networkOwner: Container?
-        /// Ids of registrations whose checks say that they are ill, and of those that were for too long.
+        /// IDs of instances whose checks are failing. `over` holds those that have failed long enough to be
+        /// deregistered.
         package var ill: Set<String> = []
         package var over: Set<String> = []
 
@@ -21,26 +22,26 @@ package struct ContainerRules: Hashable, Sendable {
         }
     }
 
-    /// This machine's name, with which ids begin.
+    /// The host name, used as the prefix of instance IDs.
     package var hostName: String
     /// `-ip`: the address of all published ports.
     package var address: String?
-    /// `-internal`: registers the ports of containers, and not those where they are published.
+    /// `-internal`: registers container ports instead of published ports.
     package var isInternal = false
-    /// `-explicit`: registers only what has a name of its own.
+    /// `-explicit`: registers only ports that have a `SERVICE_NAME`.
     package var isExplicit = false
     /// `-useIpFromLabel`: the label that has a container's address.
     package var addressLabel: String?
     /// The DNS TTL of the instances, in seconds. A shorter health check interval overrides it.
     package var dnsTTL = CatalogItem.defaultDNSTTL
-    /// What stands before the names of these flags, for advice.
+    /// The prefix of these flags' names, for use in warnings.
     package var flagStart = "--catalog-docker-"
 
     package init(hostName: String) { self.hostName = hostName }
 
     /// A port of a container that others can reach.
     private struct Port {
-        /// As the container knows it.
+        /// The port number inside the container.
         let inner: String
         let transport: String
         let binding: Container.Binding
@@ -55,16 +56,16 @@ package struct ContainerRules: Hashable, Sendable {
         return reading
     }
 
-    /// The ids under which a container may have been registered that runs no more, and so has no published ports.
+    /// Returns the IDs that a stopped container may have been registered under. It no longer has published ports.
     package func ids(of container: Container) -> Set<String> {
         var rules = self
         rules.isInternal = true
         return Set(rules.read(Seen(container, hostAddress: nil, networkOwner: nil)).items.map(\.id))
     }
 
-    /// In the order of their numbers.
+    /// Returns the ports to register, sorted by number.
     private func ports(of container: Container) -> [Port] {
-        // In the network of the machine nothing is published: ports are reached where they are.
+        // With host networking nothing is published: exposed ports are reachable directly.
         var bindings: [String: Container.Binding] = [:]
         for port in container.exposedPorts {
             bindings[port] = Container.Binding(address: "0.0.0.0", port: String(port.prefix { $0 != "/" }))
@@ -118,7 +119,7 @@ package struct ContainerRules: Hashable, Sendable {
         return String(name.prefix { $0 != ":" && $0 != "@" })
     }
 
-    /// What stands between commas; a comma after a backslash is a part of the tag.
+    /// Splits at commas. A backslash escapes a comma.
     private static func tags(_ text: String) -> [String] {
         var tags: [String] = []
         var tag = ""
@@ -136,12 +137,13 @@ package struct ContainerRules: Hashable, Sendable {
         return (tags + [tag]).filter { !$0.isEmpty }
     }
 
-    // MARK: What Registrator left
+    // MARK: Stale Registrator entries
 
-    /// `-cleanup`: which registrations of others are those that Registrator made of containers of this machine. One
-    /// whose container still has a service of that name stays, as it does there.
+    /// `-cleanup`: returns a predicate for the registrations that Registrator made for this host's containers. As in
+    /// Registrator, one is retained if its container still has a service of that name, unless the source lists the same
+    /// ID.
     ///
-    /// - Parameter node: the name of this node, with which the ids begin that clients of Consul register.
+    /// - Parameter node: This node's name, which prefixes the IDs registered through the Consul API.
     package func leftovers(_ listed: [CatalogItem], node: String) -> @Sendable (InstanceAttributes) -> Bool {
         let ids = Set(listed.map(\.id))
         let isOld = leftovers(listed)
@@ -152,13 +154,13 @@ package struct ContainerRules: Hashable, Sendable {
         }
     }
 
-    /// The same for a registry that has the ids as they are here. What is listed is not among them.
+    /// Like `leftovers(_:node:)`, for a registry whose IDs have no node prefix. Listed instances never match.
     package func leftovers(_ listed: [CatalogItem]) -> @Sendable (_ service: String, _ id: String) -> Bool {
         let known = Set(listed.compactMap { item in container(ofID: item.id).map { [item.service, $0] } })
         return { service, id in container(ofID: id).map { !known.contains([service, $0]) } ?? false }
     }
 
-    /// The container's name in an id that no `SERVICE_ID` has made.
+    /// Returns the container name in a generated ID; nil for other IDs, such as those from `SERVICE_ID`.
     private func container(ofID id: String) -> String? {
         guard id.hasPrefix(hostName + ":") else { return nil }
         var parts = id.dropFirst(hostName.count + 1).split(separator: ":", omittingEmptySubsequences: false)
@@ -170,10 +172,10 @@ package struct ContainerRules: Hashable, Sendable {
 
     // MARK: Addresses
 
-    /// Whether the address of the machine may be asked for.
+    /// Whether the rules may need the host's address.
     package var needsHostAddress: Bool { address == nil && !isInternal }
 
-    /// Where a port is reached, and what is doubtful about that.
+    /// Returns the address to register for a port, and a warning if it may be wrong.
     private func address(of port: Port, _ seen: Seen) -> (address: String, doubt: String?) {
         let container = seen.container
         if let owner = seen.networkOwner { return (owner.ownAddress, nil) }

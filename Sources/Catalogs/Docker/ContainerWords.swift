@@ -2,16 +2,16 @@ import Basics
 import JSON
 import RegistryStore
 
-/// What a container says of one of its ports, in variables and labels: `SERVICE_NAME=web`, or `SERVICE_80_NAME=web` for
-/// port 80 alone.
+/// The `SERVICE_*` environment variables and labels for one container port: `SERVICE_NAME=web`, or
+/// `SERVICE_80_NAME=web` for port 80 only.
 struct ContainerWords {
     private static let prefix = "SERVICE_"
     private var values: [String: String] = [:]
-    /// Those said of the port alone, which nothing general replaces.
+    /// The keys set for this port specifically, which override the general ones.
     private var ofPort: Set<String> = []
 
     init(_ container: Container, port: String) {
-        // Labels come last, and so win.
+        // Labels come last, so they override variables.
         let labels = container.labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         for word in container.environment + labels {
             let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -36,10 +36,10 @@ struct ContainerWords {
 
     subscript(key: String) -> String? { values[key] }
 
-    /// The value, which is not among the rest from then on.
+    /// Removes and returns a value, so that it is not included in `json`.
     mutating func take(_ key: String) -> String { values.removeValue(forKey: key) ?? "" }
 
-    /// The variable of a program that is to say how the service is; nil without one.
+    /// The name of the variable that requests a script check, if any.
     var program: String? { ServiceCheck.program(values) }
 
     /// The interval of the `SERVICE_CHECK_*` check, or how long its heartbeats are valid; nil without such a check.
@@ -49,7 +49,7 @@ struct ContainerWords {
         return DurationText.parse(check.interval)
     }
 
-    /// All that is left, as an object of texts; nil when nothing is.
+    /// The remaining values as a JSON object of strings; nil if there are none.
     var json: [UInt8]? {
         guard !values.isEmpty else { return nil }
         return JSONValue.object(values.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }).serialized()

@@ -2,12 +2,12 @@ import JSON
 import RegistryStore
 
 extension TagTemplate {
-    /// What can be done with values: the functions of Registrator that depend on nothing but their arguments.
+    /// Registrator's template functions that have no side effects.
     enum Function: String, CaseIterable, Sendable {
         case strSlice, sIndex, mIndex, toUpper, toLower, replace, join, split, splitIndex
         case matchFirstElement, matchAllElements, jsonParse
 
-        /// How many arguments it takes, with that of the pipe.
+        /// The allowed number of arguments, including the piped one.
         var count: ClosedRange<Int> {
             switch self {
             case .toUpper, .toLower: 1...1
@@ -18,7 +18,6 @@ extension TagTemplate {
             }
         }
 
-        /// - Parameter given: as many as `count` allows.
         func apply(_ given: [JSONValue]) throws(Problem) -> JSONValue {
             guard count.contains(given.count) else { throw wrong("\(given.count) arguments") }
             switch self {
@@ -55,15 +54,15 @@ extension TagTemplate {
         }
 
         private func texts(_ value: JSONValue) throws(Problem) -> [String] {
-            // An engine says null for an empty list.
+            // Docker returns null for an empty list.
             if case .null = value { return [] }
             guard let values = value.arrayValue else { throw wrong("a value that is not a list") }
             return values.map(TagTemplate.shown)
         }
 
-        // MARK: Work
+        // MARK: Functions
 
-        /// Octets from one place to another; a text that is too short is left as it is.
+        /// Returns a byte range of a string, or the whole string if it is too short.
         private func slice(_ given: [JSONValue]) throws(Problem) -> String {
             let whole = try text(given[0])
             let octets = Array(whole.utf8)
@@ -74,7 +73,7 @@ extension TagTemplate {
             return String(decoding: octets[start..<(end < start ? octets.count : end)], as: UTF8.self)
         }
 
-        /// Negative places count from the end; beyond it the last one is meant.
+        /// Negative indexes count from the end. Out-of-range indexes are clamped.
         private func element(_ place: Int, of list: [String]) throws(Problem) -> String {
             guard let first = list.first, let last = list.last else { throw wrong("an empty list") }
             if place >= 0 { return place < list.count ? list[place] : last }
@@ -87,7 +86,7 @@ extension TagTemplate {
             return whole.split(separator: separator, omittingEmptySubsequences: false).map { String($0) }
         }
 
-        /// A negative number means all.
+        /// A negative count replaces all occurrences.
         private func replace(_ given: [JSONValue]) throws(Problem) -> String {
             let (count, old, new) = (try number(given[0]), try text(given[1]), try text(given[2]))
             guard !old.isEmpty else { throw wrong("an empty search string") }
@@ -100,7 +99,7 @@ extension TagTemplate {
             return try texts(given[1]).filter { $0.firstMatch(of: expression) != nil }
         }
 
-        /// A member of a JSON text, by names with `::` between them.
+        /// Looks up a `::`-separated path in a JSON string.
         private func member(_ given: [JSONValue]) throws(Problem) -> JSONValue {
             guard var value = try? JSONValue.parse(Array(try text(given[0]).utf8)) else { throw wrong("invalid JSON") }
             for name in try text(given[1]).split(separator: "::") {

@@ -1,13 +1,12 @@
 package import JSON
 import RegistryStore
 
-/// Tags that are made of what an engine says of a container: text with parts in the template language of Go, like
-/// `{{.Config.Hostname}}`, as far as tags need it.
+/// A template that builds tags from a container's description, in a subset of Go's template language:
+/// `{{.Config.Hostname}}`.
 ///
-/// Covered are paths into the description, texts, whole numbers, pipes, parentheses, and `Function`. What is not is
-/// refused as the template is read.
+/// It supports field paths, strings, integers, pipes, parentheses and `Function`. Anything else is a parse error.
 package struct TagTemplate: Hashable, Sendable {
-    /// Goes on after the name of the setting, or after that of the container.
+    /// A template error. The message is printed after the name of the setting or container.
     package struct Problem: Error, Hashable, Sendable {
         package let why: String
 
@@ -15,14 +14,14 @@ package struct TagTemplate: Hashable, Sendable {
     }
 
     indirect enum Term: Hashable, Sendable {
-        /// `.Config.Env`; without names the whole description.
+        /// A field path such as `.Config.Env`. An empty path is the whole description.
         case path([String])
         case text(String)
         case number(Int)
         case pipeline([Command])
     }
 
-    /// A function with its arguments, or one term that stands for itself.
+    /// A function call, or a single term.
     struct Command: Hashable, Sendable {
         var function: Function?
         var terms: [Term] = []
@@ -41,9 +40,9 @@ package struct TagTemplate: Hashable, Sendable {
 
     package init(_ text: String) throws(Problem) { parts = try TagTemplateReader.parts(of: text) }
 
-    /// The text for a container.
+    /// Expands the template for a container.
     ///
-    /// - Parameter description: what the engine says of it.
+    /// - Parameter description: Docker's description of the container.
     package func text(for description: JSONValue) throws(Problem) -> String {
         var text = ""
         for part in parts {
@@ -62,7 +61,7 @@ package struct TagTemplate: Hashable, Sendable {
         for command in commands {
             var values: [JSONValue] = []
             for term in command.terms { values.append(try self.value(of: term, description)) }
-            // What came through the pipe is the last argument.
+            // The piped value is the last argument.
             if let value { values.append(value) }
             value = if let function = command.function { try function.apply(values) } else { values.first }
         }
@@ -77,7 +76,7 @@ package struct TagTemplate: Hashable, Sendable {
         case .path(let names):
             var value = description
             for (place, name) in names.enumerated() {
-                // Labels are free names, of which any may be missing.
+                // Label names are arbitrary, so a missing one is not an error.
                 if place > 0, names[place - 1] == "Labels" {
                     value = .string(member(name, of: value) ?? "")
                 } else if let next = value.member(name) {
@@ -92,7 +91,7 @@ package struct TagTemplate: Hashable, Sendable {
         }
     }
 
-    /// The text that a map has by a name, in which letter case counts.
+    /// Returns a map's value for a case-sensitive key, formatted as text.
     static func member(_ name: String, of map: JSONValue) -> String? {
         guard case .object(let members) = map else { return nil }
         return members.last { $0.0 == name }.map { shown($0.1) }

@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// Reads the text of a template.
+/// Parses a tag template.
 struct TagTemplateReader {
     private typealias Problem = TagTemplate.Problem
 
@@ -13,7 +13,7 @@ struct TagTemplateReader {
         case number(Int)
     }
 
-    /// Parentheses within parentheses.
+    /// The maximum nesting depth of parentheses.
     private static let depthMax = 16
 
     private var rest: Substring
@@ -25,7 +25,7 @@ struct TagTemplateReader {
         while let mark = reader.rest.firstRange(of: "{{") {
             var plain = reader.rest[..<mark.lowerBound]
             reader.rest = reader.rest[mark.upperBound...]
-            // A dash takes away the space on its side.
+            // A dash trims the whitespace on its side.
             if reader.rest.hasPrefix("- ") {
                 reader.rest.removeFirst()
                 while plain.last?.isWhitespace == true { plain.removeLast() }
@@ -71,7 +71,7 @@ struct TagTemplateReader {
         throw Problem("uses the unknown function \(name) (supported: \(known))")
     }
 
-    /// Whether it has what it needs; what comes through a pipe is an argument as well.
+    /// Validates the argument count. A piped value counts as an argument.
     private func checked(
         _ command: TagTemplate.Command, isFirst: Bool
     ) throws(TagTemplate.Problem) -> TagTemplate.Command {
@@ -132,7 +132,7 @@ struct TagTemplateReader {
         return names.map(String.init)
     }
 
-    /// A text in quotation marks; its escapes are those of JSON.
+    /// Reads a double-quoted string with JSON escapes.
     private mutating func quoted() throws(TagTemplate.Problem) -> String {
         var end = rest.index(after: rest.startIndex)
         var isEscaped = false

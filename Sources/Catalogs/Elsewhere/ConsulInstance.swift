@@ -2,17 +2,17 @@ import Basics
 package import JSON
 import RegistryStore
 
-/// An instance of a service as Consul's health API tells of it, and what the registry has of it.
+/// An instance from a remote Consul's health API, and the registration that mirrors it.
 package struct ConsulInstance: Hashable, Sendable {
-    /// The service that was asked for.
+    /// The service that was queried.
     package let service: String
-    /// Node and id of the service, which are unique together.
+    /// The node name and service ID, which are unique together.
     package let id: String
-    /// Nil for what that Consul has from another registry: it would come back to where it came from, and nobody could
-    /// ever remove it.
+    /// Nil for an instance that the remote Consul itself mirrors from another registry. Importing it could create a
+    /// loop in which it could never be removed.
     package let item: CatalogItem?
 
-    /// One element of the answer of `/v1/health/service/NAME`; nil for what is none.
+    /// Parses one element of the response to `/v1/health/service/NAME`. Returns nil if it is malformed.
     package init?(_ value: JSONValue, service: String) {
         guard let body = value.member("Service"), let node = value.member("Node"),
             let nodeName = node.member("Node")?.stringValue

@@ -22,7 +22,7 @@ package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
         var missingSince: Int64?
     }
 
-    /// How long services have to come back: Eureka's lease, which is the longest that is usual.
+    /// Milliseconds that missing instances are retained: Eureka's default lease, the longest in common use.
     package static var patience: Int64 { 90_000 }
 
     private var known: [String: Known] = [:]
@@ -37,15 +37,15 @@ package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
     /// The ids of the missing instances.
     package var missing: Set<String> { Set(known.filter { $0.value.missingSince != nil }.keys) }
 
-    /// Those that are listed.
+    /// The instances that the other registry currently lists.
     package var listed: some Sequence<Thing> { known.values.lazy.filter { $0.missingSince == nil }.map(\.thing) }
 
-    /// Takes over a list.
+    /// Applies a listing.
     ///
     /// - Parameters:
-    ///   - part: which things it would have; nil: all.
-    ///   - isDoubtful: whether a thing may be missing there that is not gone.
-    /// - Returns: whether `all` is another one now.
+    ///   - part: Selects the instances that the listing covers; nil means all.
+    ///   - isDoubtful: Whether the listing may omit instances that still exist.
+    /// - Returns: Whether `all` changed.
     package mutating func take(
         _ list: [String: Thing], part: ((Thing) -> Bool)? = nil, isDoubtful: Bool, now: Int64
     ) -> Bool {
@@ -58,13 +58,13 @@ package struct RememberedList<Thing: Hashable & Sendable>: Sendable {
         return drop(now: now) || isChanged
     }
 
-    /// One that came, changed, or went for certain.
+    /// Adds or updates an instance, or removes it if `thing` is nil. Returns whether `all` changed.
     package mutating func set(_ id: String, _ thing: Thing?) -> Bool {
         defer { known[id] = thing.map { Known(thing: $0) } }
         return known[id]?.thing != thing || known[id]?.missingSince != nil
     }
 
-    /// Gives up what was missed for too long. Returns whether there was any.
+    /// Drops instances that have been missing for too long. Returns whether there were any.
     package mutating func drop(now: Int64) -> Bool {
         let over = known.filter { $0.value.missingSince.map { now - $0 >= Self.patience } ?? false }
         for id in over.keys { known[id] = nil }

@@ -2,11 +2,11 @@ import JSON
 package import RegistryStore
 import YAML
 
-/// A file of registrations as Amalgam8's catalog of files has them, in JSON or in YAML. Its name says the namespace.
+/// A JSON or YAML file of registrations in Amalgam8's filesystem catalog format. The file name is the namespace.
 package struct CatalogFile: Hashable, Sendable {
-    /// Why a file cannot be used as a whole.
+    /// An error in a catalog file.
     package struct Fault: Error, Hashable, Sendable {
-        /// Line and column from 1; nil when the whole file is meant.
+        /// The 1-based line and column; nil if the error concerns the whole file.
         package let place: String?
         package let reason: String
 
@@ -38,23 +38,23 @@ package struct CatalogFile: Hashable, Sendable {
         case json, yaml
     }
 
-    /// The tag that all its registrations have beside their own.
+    /// The tag that is added to every registration from a file.
     static let tag = "filesystem"
 
     package let items: [CatalogItem]
-    /// Entries that are left out: place and reason.
+    /// The location and reason of each skipped entry.
     package let omissions: [Fault]
     package let ignoredFields: [IgnoredField]
 
     // MARK: Names
 
-    /// What a file of this name is for; nil for names that are none of a catalog's: hidden ones, copies that editors
-    /// make, anything else that lies there.
+    /// Returns the namespace and format for a file name; nil for hidden files, editor backups and other unrelated
+    /// files.
     package static func kind(ofName name: String) -> (namespace: Namespace, format: Format)? {
         guard !name.hasPrefix("."), let dot = name.lastIndex(of: "."), dot != name.startIndex else { return nil }
         let format: Format
         switch name[dot...].lowercased() {
-        // The manual of the original's first versions says `.conf`, and their code reads `.json`.
+        // Early Amalgam8 manuals say `.conf`, while the code reads `.json`.
         case ".json", ".conf": format = .json
         case ".yaml", ".yml": format = .yaml
         default: return nil
@@ -155,7 +155,7 @@ package struct CatalogFile: Hashable, Sendable {
     }
 }
 
-/// Line and column of an octet. It goes through a text once, however many places are asked for.
+/// Converts byte offsets to lines and columns in a single pass over the text.
 struct TextPlace {
     private let octets: [UInt8]
     private var offset = 0
@@ -166,13 +166,13 @@ struct TextPlace {
 
     var text: String { "\(line):\(column)" }
 
-    /// - Parameter next: not before the last one.
+    /// - Parameter next: A byte offset that is not before the previous one.
     mutating func move(to next: Int) {
         while offset < min(next, octets.count) {
             if octets[offset] == UInt8(ascii: "\n") {
                 (line, column) = (line + 1, 1)
             } else if octets[offset] & 0xC0 != 0x80 {
-                // In UTF-8 all octets of a character but its first begin with the bits 10.
+                // UTF-8 continuation bytes start with the bits 10.
                 column += 1
             }
             offset += 1
@@ -183,11 +183,11 @@ struct TextPlace {
 /// Why an entry of a file is not registered.
 private struct Omission: Error {
     let reason: String
-    /// Whether the whole file is to be mended first: something in it is not what it should be.
+    /// Whether the error invalidates the whole file rather than only this entry.
     var isFault = false
 }
 
-/// One of the registrations of a file as it stands there.
+/// One unvalidated entry of a file.
 private struct FileEntry {
     let value: JSONValue
     let place: String
@@ -247,7 +247,7 @@ private struct FileEntry {
         return text
     }
 
-    /// In YAML a text may stand without quotes although it looks like a number or a truth value.
+    /// In YAML, an unquoted string may look like a number or a boolean.
     private func text(_ value: JSONValue) -> String? {
         switch value {
         case .string(let text): text
@@ -281,7 +281,7 @@ extension YAMLPlace {
 }
 
 extension YAMLValue {
-    /// The value as JSON has it: without quotes, numbers and truth values are what they look like.
+    /// The value as JSON. Unquoted scalars that look like numbers or booleans are converted.
     fileprivate var json: JSONValue {
         switch content {
         case .map(let members): return .object(members.map { ($0.key, $0.value.json) })

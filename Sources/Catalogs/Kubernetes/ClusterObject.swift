@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// The name of an object in a cluster of Kubernetes.
+/// The namespace and name of a Kubernetes object.
 package struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertible {
     package let namespace: String
     package let name: String
@@ -18,18 +18,17 @@ package struct ObjectName: Hashable, Comparable, Sendable, CustomStringConvertib
     }
 }
 
-/// An object of Kubernetes' API as its text has it. Members that say nothing of registrations are passed over, so that
-/// one type serves for all kinds.
+/// A parsed Kubernetes API object. Only fields that affect registrations are read, so one type serves for all kinds.
 struct ClusterObject: Sendable {
     struct Metadata: Sendable {
         var name = ""
         var namespace = ""
         var uid = ""
-        /// Opaque: it is only given back.
+        /// The opaque `resourceVersion`.
         var version = ""
         var labels: [(name: String, value: String)] = []
         var annotations: [(name: String, value: String)] = []
-        /// Of a list with more pages.
+        /// The `continue` token of a list that has more pages.
         var next = ""
 
         func label(_ name: String) -> String? { labels.first { $0.name == name }?.value }
@@ -37,20 +36,20 @@ struct ClusterObject: Sendable {
     }
 
     var metadata = Metadata()
-    /// Of Endpoints: `subsets`. Of an EndpointSlice: the only one.
+    /// The `subsets` of an Endpoints object, or the single group of an EndpointSlice.
     var groups: [EndpointGroup] = []
     var isSlice = false
     /// Whether it is a list.
     var hasItems = false
-    /// Of a Service.
+    /// A Service's `publishNotReadyAddresses`.
     var publishesNotReady = false
-    /// Of a Status.
+    /// The code and message of a Status object.
     var (code, message) = (0, "")
 
     var objectName: ObjectName { ObjectName(namespace: metadata.namespace, name: metadata.name) }
 
     init(_ reader: inout JSONReader) throws(JSONError) {
-        // A slice has its addresses and its ports beside each other.
+        // An EndpointSlice has its endpoints and ports at the top level.
         var slice = EndpointGroup()
         var object = self
         try reader.members { (name, reader) throws(JSONError) in
@@ -106,7 +105,7 @@ struct EndpointPort: Hashable, Sendable {
     var number = 0
     /// `TCP`, `UDP`, `SCTP`.
     var transport = ""
-    /// What is spoken there; empty when nobody says.
+    /// The `appProtocol`; empty if it is not set.
     var application = ""
 }
 
@@ -114,9 +113,9 @@ struct Endpoint: Hashable, Sendable {
     /// An IP address, or a name.
     var address = ""
     var isReady = true
-    /// Of the pod or whatever else it is.
+    /// The UID of the pod or other target.
     var targetID = ""
-    /// Empty when it is no pod.
+    /// The pod's name; empty if the target is not a pod.
     var pod = ""
 }
 
@@ -189,7 +188,7 @@ extension EndpointPort {
 }
 
 extension Endpoint {
-    /// Nil without an address. Where it has several they are as good as each other.
+    /// Returns nil if there is no address. Multiple addresses are interchangeable, so the first is used.
     fileprivate init?(ofSlice reader: inout JSONReader) throws(JSONError) {
         var endpoint = Self()
         try reader.members { (name, reader) throws(JSONError) in
@@ -201,7 +200,7 @@ extension Endpoint {
                 }
             case "conditions":
                 try reader.members { (name, reader) throws(JSONError) in
-                    // When nobody says whether it is, it is.
+                    // An unset `ready` condition means ready.
                     if name == "ready" {
                         endpoint.isReady = try reader.readValue().boolValue ?? true
                     } else {
@@ -232,7 +231,7 @@ extension Endpoint {
     }
 }
 
-// Go writes `null` for an empty list, map or text; a value of another type is passed over like an unknown member.
+// Go encodes an empty list or map as `null`. Values of an unexpected type are skipped like unknown fields.
 extension JSONReader {
     fileprivate mutating func members(
         _ body: (String, inout JSONReader) throws(JSONError) -> Void

@@ -1,8 +1,8 @@
-/// What is known of a cluster of Kubernetes, and what its services register. Pure: lists and changes go in.
+/// A cache of Kubernetes objects that computes each service's registrations. It does no I/O.
 ///
-/// It keeps no object whole: of a pod what it adds to its registrations, of a service whether it has a wish.
+/// Only the relevant parts are stored: a pod's tags and metadata, and whether a service publishes not-ready addresses.
 package struct ClusterPicture: Sendable {
-    /// Objects of one kind.
+    /// A kind of Kubernetes object.
     package enum Kind: Hashable, Sendable, CaseIterable {
         /// Endpoints or EndpointSlices.
         case endpoints
@@ -12,15 +12,15 @@ package struct ClusterPicture: Sendable {
     fileprivate struct Part: Sendable {
         let service: ObjectName
         let groups: [EndpointGroup]
-        /// Endpoints with more than 1,000 addresses are cut there.
+        /// Whether the Endpoints API truncated the object at 1,000 addresses.
         let isCut: Bool
     }
 
-    /// An object as far as it says anything.
+    /// The parts of an object that affect registrations.
     package struct Object: Sendable {
         fileprivate enum Content: Sendable {
             case part(Part)
-            /// A service that wants addresses told that are not ready.
+            /// A service with `publishNotReadyAddresses`.
             case openService
             case pod(KubernetesRules.Pod)
             case nothing
@@ -32,20 +32,20 @@ package struct ClusterPicture: Sendable {
 
     private let rules: KubernetesRules
     private var parts: [ObjectName: Part] = [:]
-    /// The objects that have endpoints of a service.
+    /// The names of each service's Endpoints or EndpointSlice objects.
     private var partsOfServices: [ObjectName: Set<ObjectName>] = [:]
     private var openServices: Set<ObjectName> = []
     private var pods: [ObjectName: KubernetesRules.Pod] = [:]
-    /// By the names of services, as they were told last.
+    /// The last reported reading of each service, by name.
     private var readings: [String: CatalogReading] = [:]
 
     package init(_ rules: KubernetesRules) { self.rules = rules }
 
     // MARK: Objects
 
-    /// Takes a whole list; what is not in it has gone.
+    /// Replaces all objects of a kind with a full listing.
     ///
-    /// - Parameter namespace: whose objects were listed; nil: those of all.
+    /// - Parameter namespace: The namespace that was listed; nil for all.
     package mutating func replace(_ kind: Kind, in namespace: String?, by objects: [Object]) {
         func isListed(_ name: ObjectName) -> Bool { namespace == nil || name.namespace == namespace }
         switch kind {
@@ -56,7 +56,7 @@ package struct ClusterPicture: Sendable {
         for object in objects { put(object) }
     }
 
-    /// Takes a change of one object. Returns the services that it may concern.
+    /// Applies a change to one object. Returns the services that may be affected.
     package mutating func take(_ kind: Kind, _ object: Object, isGone: Bool) -> Set<ObjectName> {
         let name = object.name
         switch kind {
@@ -74,7 +74,7 @@ package struct ClusterPicture: Sendable {
             let before = pods[name]
             pods[name] = nil
             if !isGone { put(object) }
-            // Most changes of a pod are none here. Services of other namespaces do not have it.
+            // Most pod changes do not affect registrations. Only services in the pod's namespace can select it.
             guard before != pods[name] else { return [] }
             return Set(
                 parts.filter { part in
@@ -111,14 +111,14 @@ package struct ClusterPicture: Sendable {
     /// Whether a service is among `services`.
     package func contains(service: ObjectName) -> Bool { partsOfServices[service] != nil }
 
-    /// What all services register.
+    /// Returns the registrations of all services.
     package mutating func readAll() -> [String: CatalogReading] {
         readings = [:]
         for service in partsOfServices.keys { readings[service.description] = read(service) }
         return readings
     }
 
-    /// What has changed of these services since it was told last; nil: it has gone.
+    /// Returns the readings that changed since they were last reported. A nil reading means that the service is gone.
     package mutating func readNews(_ services: Set<ObjectName>) -> [(id: String, reading: CatalogReading?)] {
         services.sorted().compactMap { service in
             let (id, reading) = (service.description, read(service))
@@ -143,7 +143,7 @@ package struct ClusterPicture: Sendable {
 }
 
 extension KubernetesRules {
-    /// What is kept of an object.
+    /// Extracts the parts of an object that are cached.
     func object(_ object: ClusterObject, _ kind: ClusterPicture.Kind) -> ClusterPicture.Object {
         let content: ClusterPicture.Object.Content =
             switch kind {
@@ -156,7 +156,7 @@ extension KubernetesRules {
 
     private static func part(_ object: ClusterObject) -> ClusterPicture.Part? {
         let data = object.metadata
-        // A slice says whose it is, Endpoints have the name of their service.
+        // An EndpointSlice names its service in a label; an Endpoints object has the service's name.
         let service = data.label("kubernetes.io/service-name") ?? (object.isSlice ? "" : data.name)
         guard !object.groups.isEmpty, !service.isEmpty else { return nil }
         return ClusterPicture.Part(

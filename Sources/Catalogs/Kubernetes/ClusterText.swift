@@ -1,9 +1,9 @@
 package import JSON
 import RegistryStore
 
-/// A list of Kubernetes' API while it comes: its items are read one by one, so that no page is held whole.
+/// A streaming parser for Kubernetes list responses. Items are parsed one at a time, so no page is buffered whole.
 package struct ClusterList: Sendable {
-    /// What the text has besides its items.
+    /// The JSON text outside the `items` array.
     private var frame: [UInt8] = []
     private var item: [UInt8] = []
     private var depth = 0
@@ -12,10 +12,10 @@ package struct ClusterList: Sendable {
     private var isWithinItems = false
     private let kind: ClusterPicture.Kind
     private let rules: KubernetesRules
-    /// What was read so far, of all pages.
+    /// The objects parsed so far, from all pages.
     package private(set) var objects: [ClusterPicture.Object] = []
 
-    /// Octets of one object. etcd keeps 1.5 MB at most, which may be longer as text.
+    /// The maximum size of one object in bytes. etcd stores at most 1.5 MB, but the JSON form may be larger.
     package static let objectMax = 16 << 20
     private static let itemsName = Array("\"items\":".utf8)
 
@@ -24,7 +24,7 @@ package struct ClusterList: Sendable {
         self.rules = rules
     }
 
-    /// Takes a piece of a page.
+    /// Parses the next chunk of a page.
     package mutating func feed(_ piece: [UInt8]) throws(JSONError) {
         var start = 0
         for place in piece.indices {
@@ -55,7 +55,7 @@ package struct ClusterList: Sendable {
                     start = place + 1
                     try takeItem()
                 } else {
-                    // What stands after the last item.
+                    // The end of the `items` array.
                     start = place
                     item = []
                     isWithinItems = false
@@ -85,13 +85,12 @@ package struct ClusterList: Sendable {
         objects.append(rules.object(try ClusterObject(parsing: text), kind))
     }
 
-    /// The page is over. Returns the version of the whole list, which its first page has, and where it goes on; empty:
-    /// nowhere.
+    /// Finishes a page. Returns the list's resource version and the `continue` token, which is empty on the last page.
     package mutating func endPage() throws(JSONError) -> (version: String, next: String) {
         let text = frame
         (frame, item, depth, isWithinText, isWithinItems) = ([], [], 0, false, false)
         let list = try ClusterObject(parsing: text)
-        // Whatever else a proxy says instead must not be taken for a cluster without services.
+        // An unrelated response from a proxy must not be mistaken for a cluster without services.
         guard list.hasItems || kind != .endpoints else {
             throw JSONError(offset: text.count, expected: "a list with an items field")
         }
@@ -99,13 +98,13 @@ package struct ClusterList: Sendable {
     }
 }
 
-/// A line of a watch.
+/// One event of a Kubernetes watch.
 package enum ClusterNews: Sendable {
     case changed(ClusterPicture.Object, version: String)
     case deleted(ClusterPicture.Object, version: String)
     /// Nothing has happened up to this version.
     case bookmark(version: String)
-    /// The server does not go on: it has forgotten what came after the version that was asked for.
+    /// 410 Gone: the requested resource version is too old.
     case forgotten
     case failure(code: Int, message: String)
 
@@ -134,12 +133,12 @@ package enum ClusterNews: Sendable {
     }
 }
 
-/// What the server says of a request that it refuses, and of the versions that it has of a group of its API.
+/// Parsers for the API server's error and API group responses.
 package enum ClusterAnswer {
-    /// The reason in its words; empty without any.
+    /// Returns the message of a Status response; empty if there is none.
     package static func message(_ text: [UInt8]) -> String { (try? ClusterObject(parsing: text))?.message ?? "" }
 
-    /// As `v1`, `v1beta1`.
+    /// Returns the versions of an API group, such as `v1` and `v1beta1`.
     package static func versions(ofGroup text: [UInt8]) -> [String] {
         let group = try? JSONValue.parse(text)
         return group?.member("versions")?.arrayValue?.compactMap { $0.member("version")?.stringValue } ?? []

@@ -1,14 +1,14 @@
 import YAML
 
-/// What a kubeconfig says of the cluster that its current context is for, as `kubectl` reads it.
+/// The cluster and user of a kubeconfig's current context, read as `kubectl` does.
 package struct KubeConfig: Hashable, Sendable {
     package struct Fault: Error, Hashable, Sendable {
-        /// Line and column from 1; nil when the whole file is meant.
+        /// The 1-based line and column; nil if the error concerns the whole file.
         package let place: String?
         package let reason: String
     }
 
-    /// A part that stands in the file itself or in another one.
+    /// A certificate or key, either inline or in another file.
     package enum Part: Hashable, Sendable {
         case base64(String)
         /// Relative to the folder of the kubeconfig.
@@ -28,14 +28,13 @@ package struct KubeConfig: Hashable, Sendable {
         package let extra: [String: [String]]
     }
 
-    /// A URL.
+    /// The API server's URL.
     package let server: String
-    /// Whom the server's certificate must be for; nil: the host.
+    /// The name to verify the server's certificate against; nil uses the URL's host.
     package let serverName: String?
     package let authorities: Part?
     package let certificate: Part?
     package let key: Part?
-    /// Nil without any.
     package let token: Token?
     package let impersonation: Impersonation?
 
@@ -78,7 +77,7 @@ package struct KubeConfig: Hashable, Sendable {
         let user = try root.named(name, in: "users", "user")
         certificate = user.part("client-certificate")
         key = user.part("client-key")
-        // As for kubectl, the file comes first: its content may change.
+        // As in kubectl, the file takes precedence, because its content may change.
         token = user["tokenFile"]?.text.map { .file($0) } ?? user["token"]?.text.map { .text($0) }
         impersonation = try Self.impersonation(of: user)
         guard token == nil, certificate == nil, !hasOwnToken else { return }
@@ -112,7 +111,7 @@ package struct KubeConfig: Hashable, Sendable {
 }
 
 extension YAMLValue {
-    /// A member of a map that says something.
+    /// Returns a map's value for a key; nil if it is missing or null.
     fileprivate subscript(name: String) -> YAMLValue? {
         guard case .map(let members) = content else { return nil }
         return members.first { $0.key == name }.flatMap { $0.value.isNothing ? nil : $0.value }
@@ -137,7 +136,7 @@ extension YAMLValue {
         return values.compactMap(\.text)
     }
 
-    /// One of a list of things with names.
+    /// Returns the field `member` of the element called `name` in the list `list`.
     fileprivate func named(_ name: String, in list: String, _ member: String) throws(KubeConfig.Fault) -> YAMLValue {
         if case .list(let values)? = self[list]?.content,
             let found = values.first(where: { $0["name"]?.text == name })?[member]
@@ -147,7 +146,7 @@ extension YAMLValue {
         throw KubeConfig.Fault(place: self[list]?.place.text, reason: "\(member) \(name) is not defined")
     }
 
-    /// Data in the file wins over another file, as for kubectl.
+    /// As in kubectl, inline data takes precedence over a file.
     fileprivate func part(_ name: String) -> KubeConfig.Part? {
         self["\(name)-data"]?.text.map { .base64($0) } ?? self[name]?.text.map { .file($0) }
     }

@@ -2,22 +2,21 @@ import Basics
 import JSON
 import RegistryStore
 
-/// What the services of a cluster of Kubernetes register. Every address of a service with every port of it is a
-/// registration, as Amalgam8's registry has it.
+/// Maps Kubernetes services to registrations. As in Amalgam8, each combination of address and port is one instance.
 package struct KubernetesRules: Sendable {
-    /// What becomes a tag.
+    /// How tags are derived from a pod.
     package enum Tags: String, CaseIterable, Sendable {
-        /// The version and `kubernetes`. The version is what a label says, else that of `version`.
+        /// The version and `kubernetes`. The version comes from a label if there is one, otherwise as for `version`.
         case merged
-        /// The same with what the name of the pod's controller ends with: `v1` of the Deployment `web-v1`.
+        /// `kubernetes` and the last part of the controller's name, such as `v1` for the Deployment `web-v1`.
         case version
         /// Every label of the pod as `key=value`.
         case labels
     }
 
     package var tags: Tags
-    /// Annotations of a pod whose names begin so are metadata, beside those without a domain (`team`), which
-    /// Kubernetes leaves to its users. With `Tags.labels` all are.
+    /// Prefixes of the pod annotations that become metadata. Annotations without a domain, such as `team`, are always
+    /// included. With `Tags.labels`, all are.
     package var annotations: [String]
     /// The DNS TTL of the instances, in seconds.
     package var dnsTTL: UInt32
@@ -28,7 +27,7 @@ package struct KubernetesRules: Sendable {
         self.annotations = annotations
     }
 
-    /// What a pod has to do with its registrations.
+    /// The parts of a pod that its registrations use.
     struct Pod: Hashable, Sendable {
         let id: String
         let tags: [String]
@@ -62,16 +61,16 @@ package struct KubernetesRules: Sendable {
 
     private static let tag = "kubernetes"
 
-    /// The tags where nothing is known of a pod but its name; empty: it is none.
+    /// Returns the tags for a pod of which only the name is known. An empty name means that the target is not a pod.
     private func tags(ofPod name: String) -> [String] {
         if tags == .labels { return [] }
         return name.isEmpty ? [Self.tag] : [Self.version(ofPod: name, template: nil), Self.tag]
     }
 
-    /// What the name of a pod's controller ends with. The pod's own part of the name comes after it, and that of a
-    /// ReplicaSet, which stands between a Deployment and its pods.
+    /// Returns the last part of the controller's name, by removing the pod's suffix and the ReplicaSet's hash from the
+    /// pod's name.
     ///
-    /// - Parameter template: the ReplicaSet's part, empty without one; nil when nobody says.
+    /// - Parameter template: The `pod-template-hash` label; empty if the pod has none, nil if unknown.
     static func version(ofPod name: String, template: String?) -> String {
         var parts = name.split(separator: "-")
         if parts.count > 1 { parts.removeLast() }
@@ -81,20 +80,19 @@ package struct KubernetesRules: Sendable {
         return parts.last.map(String.init) ?? name
     }
 
-    /// Whether a part of a name looks like that of a ReplicaSet: the digits of a number of 32 bits, each as one of
-    /// these.
+    /// Whether `part` looks like a ReplicaSet hash: a 32-bit decimal number with its digits mapped to these characters.
     private static func isTemplate(_ part: Substring) -> Bool {
         8...10 ~= part.utf8.count && part.utf8.allSatisfy("456789bcdf".utf8.contains)
     }
 
     // MARK: Services
 
-    /// What a service registers.
+    /// Returns a service's registrations.
     ///
     /// - Parameters:
-    ///   - groups: its addresses and ports, of all objects that have some of them.
-    ///   - showsAll: whether it wants addresses told that are not ready.
-    ///   - pods: by their names.
+    ///   - groups: The addresses and ports from all of its Endpoints or EndpointSlice objects.
+    ///   - showsAll: Whether it publishes not-ready addresses.
+    ///   - pods: Looks up a pod by name.
     func read(
         _ service: ObjectName, _ groups: [EndpointGroup], showsAll: Bool, pods: (String) -> Pod?
     ) -> CatalogReading {
@@ -108,7 +106,7 @@ package struct KubernetesRules: Sendable {
                     continue
                 }
                 for endpoint in group.endpoints where endpoint.isReady || showsAll {
-                    // The same may be there twice while it moves from one object to another.
+                    // An endpoint may appear twice while it moves between slices.
                     let place = Place(endpoint.address, port.number, isDatagram: type == "udp")
                     if let known = places[place], known.type <= type { continue }
                     places[place] = Offer(endpoint: endpoint, type: type)
@@ -125,7 +123,7 @@ package struct KubernetesRules: Sendable {
                 endpoint.pod.isEmpty
                 ? nil
                 : pods(endpoint.pod).flatMap { pod in
-                    // One of the same name may have taken its place.
+                    // The pod may have been replaced by another with the same name.
                     endpoint.targetID.isEmpty || pod.id == endpoint.targetID ? pod : nil
                 }
             let plain = "\(endpoint.targetID.isEmpty ? endpoint.address : endpoint.targetID)-\(place.port)"
@@ -149,8 +147,8 @@ package struct KubernetesRules: Sendable {
         let type: String
     }
 
-    /// Where something listens. The order says who has the plain id when several would have it: a pod may have an
-    /// address of each kind, and the same port over TCP and UDP.
+    /// An address, port and transport. The sort order decides which gets the unsuffixed ID when a pod has both IPv4 and
+    /// IPv6, or the same port on TCP and UDP.
     private struct Place: Hashable, Comparable {
         let address: String
         let port: Int
@@ -173,7 +171,7 @@ package struct KubernetesRules: Sendable {
         }
     }
 
-    /// Nil for what is neither TCP nor UDP.
+    /// Returns the endpoint type; nil for protocols other than TCP and UDP.
     private static func type(_ port: EndpointPort) -> String? {
         switch port.transport {
         case "UDP": return "udp"

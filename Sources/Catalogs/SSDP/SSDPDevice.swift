@@ -2,19 +2,19 @@ import Basics
 import JSON
 import RegistryStore
 
-/// Something that a device offers, as it is registered.
+/// A service that an SSDP device advertises.
 package struct SSDPDevice: Hashable, Sendable {
-    /// The source's name in the registry. Consul's clients find its devices as nodes.
+    /// The source's name in the registry. The Consul API shows its devices as nodes.
     package static let source = "ssdp"
 
     package let device: String
     package let urn: String
-    /// What the service is called.
+    /// The service name to register.
     package let service: String
-    /// The URL that the device tells; empty when it tells none.
+    /// The `LOCATION` URL; empty if the device sent none.
     package let location: String
 
-    /// What it registers. The path of the URL has no place in an address; it stays in the metadata.
+    /// The registration. The URL's path is preserved only in the metadata.
     package var reading: CatalogReading {
         guard case .understood(let host, let port) = EndpointAddress(Self.withoutZone(location)), port > 0 else {
             let why =
@@ -29,7 +29,7 @@ package struct SSDPDevice: Hashable, Sendable {
         ])
     }
 
-    /// How well an address serves others: those that hold on one link alone come last.
+    /// Ranks a location; lower is better. Link-local addresses rank below other valid addresses.
     static func rank(_ location: String) -> Int {
         switch EndpointAddress(withoutZone(location)) {
         case .understood(.ipv6(let high, _), _) where high >> 54 == 0xfe80 >> 6: 1
@@ -38,7 +38,7 @@ package struct SSDPDevice: Hashable, Sendable {
         }
     }
 
-    /// The device's own interface, as in `http://[fe80::1%25eth0]:80/`, says nothing to others.
+    /// Removes the IPv6 zone, as in `http://[fe80::1%25eth0]:80/`, which is meaningful only on the device.
     private static func withoutZone(_ url: String) -> String {
         guard let mark = url.firstIndex(of: "%"), let end = url[mark...].firstIndex(of: "]") else { return url }
         return String(url[..<mark] + url[end...])

@@ -1,18 +1,17 @@
-/// What devices say of themselves, and how long it may be believed. Pure: datagrams and the time go in, in
-/// milliseconds.
+/// Tracks SSDP announcements and their expiry. It does no I/O: datagrams and the time in milliseconds are inputs.
 ///
-/// A device may be heard at several ports: over several interfaces, over IPv4 and IPv6, each time with an address that
-/// serves there. So what it says is kept for each port. It is gone when it is gone from all, and is registered with one
-/// address as long as that stands.
+/// A device may be heard on several ports (interfaces, IPv4 and IPv6), each with a different address, so announcements
+/// are stored per port. A device is removed when it is gone from all ports, and keeps one registered address while that
+/// address is valid.
 package struct SSDPDevices: Sendable {
     package struct Counters: Hashable, Sendable {
-        /// Datagrams that are none of SSDP, or lack what makes them useful.
+        /// Datagrams that are not SSDP or lack required headers.
         package var unusable = 0
-        /// Announcements of what is not in the list.
+        /// Announcements for URNs that are not configured.
         package var unlisted = 0
-        /// Announcements for which there was no room.
+        /// Announcements dropped because the table was full.
         package var leftOut = 0
-        /// What went without a word.
+        /// Announcements that expired without a `byebye`.
         package var expired = 0
     }
 
@@ -31,17 +30,17 @@ package struct SSDPDevices: Sendable {
     package private(set) var names = SSDPNames()
     package private(set) var counters = Counters()
     private var offers: [Offer: [Int: Hearing]] = [:]
-    /// Ports at which nothing can be heard now, and so nobody is missed.
+    /// Ports that cannot receive at the moment. Their announcements do not expire.
     private var closed: Set<Int> = []
-    /// Before it nothing ends.
+    /// A lower bound on the next expiry time.
     private var firstEnd = Int64.max
 
-    /// - Parameter countMax: services of all devices. What is more is left out and counted, until others go.
+    /// - Parameter countMax: The maximum number of services across all devices. The excess is dropped and counted.
     package init(countMax: Int = 10_000) { self.countMax = countMax }
 
     package var isFull: Bool { offers.count >= countMax }
 
-    /// All that is there, by ids that stay the same.
+    /// All current services, by stable ID.
     package var devices: [String: SSDPDevice] {
         var devices: [String: SSDPDevice] = [:]
         for (offer, hearings) in offers {
@@ -55,9 +54,10 @@ package struct SSDPDevices: Sendable {
         return devices
     }
 
-    // MARK: Changes. Each returns whether `devices` may be another one now.
+    // MARK: Updates (each returns whether `devices` may have changed)
 
-    /// - Parameter port: where it was heard. Of several addresses, that from the lowest one counts.
+    /// - Parameter port: The port that received the datagram. Among equally ranked addresses, the lowest port's is
+    ///   used.
     package mutating func take(_ datagram: [UInt8], at port: Int, now: Int64) -> Bool {
         let message: SSDPMessage
         do throws(SSDPMessage.Fault) {
@@ -87,7 +87,7 @@ package struct SSDPDevices: Sendable {
             offers[offer]?[port]?.bootID = next ?? message.bootID
             return false
         case .byebye:
-            // One from before the device started again has come late.
+            // Ignore a delayed `byebye` from before the device rebooted.
             if let said = message.bootID, let present = known?.bootID, said < present { return false }
             guard known != nil else { return false }
             remove(offer, at: port)
@@ -95,7 +95,7 @@ package struct SSDPDevices: Sendable {
         }
     }
 
-    /// Lets go of what was not heard for as long as it said.
+    /// Removes announcements whose `max-age` has passed.
     package mutating func expire(now: Int64) -> Bool {
         guard now >= firstEnd else { return false }
         firstEnd = .max
@@ -119,8 +119,8 @@ package struct SSDPDevices: Sendable {
         if offers[offer]?.isEmpty == true { offers[offer] = nil }
     }
 
-    /// What is not in the list any more is forgotten. What has come into it is heard when it is announced again, or
-    /// searched.
+    /// Sets the URN list and drops services that are no longer in it. New URNs appear with the next announcement or
+    /// search.
     package mutating func use(_ names: SSDPNames) -> Bool {
         guard names != self.names else { return false }
         self.names = names
@@ -128,8 +128,7 @@ package struct SSDPDevices: Sendable {
         return true
     }
 
-    /// Says at which ports nothing can be heard. What was heard there stays until the port is open again, and then as
-    /// long as it takes to search for it.
+    /// Sets the ports that cannot receive. Their announcements are retained until the port reopens, plus `searchTime`.
     package mutating func close(_ ports: Set<Int>, now: Int64, searchTime: Int64) {
         let opened = closed.subtracting(ports)
         closed = ports

@@ -1,49 +1,49 @@
-/// What one datagram of SSDP says of something that a device offers (UPnP Device Architecture 2.0, section 1).
+/// A parsed SSDP datagram (UPnP Device Architecture 2.0, section 1).
 package struct SSDPMessage: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
-        /// It is there: announced, or the answer to a search.
+        /// An `ssdp:alive` announcement or a search response.
         case alive
-        /// It stays there over a change, after which its announcements have this boot id.
+        /// The device stays available, and its next announcements use this boot ID.
         case update(nextBootID: Int64?)
-        /// It goes.
+        /// The device is leaving.
         case byebye
     }
 
-    /// Why a datagram says nothing.
+    /// Why a datagram is ignored.
     package enum Fault: Error, Hashable, Sendable {
-        /// Somebody searches, which is nobody's fault and nothing for us.
+        /// An `M-SEARCH` request, which is valid but irrelevant.
         case search
-        /// It is not SSDP, or lacks what makes it useful.
+        /// The datagram is not SSDP or lacks required headers.
         case unusable
     }
 
     package let kind: Kind
-    /// The device's own id: what stands between the first two colons of `USN`.
+    /// The device ID: the text between the first two colons of `USN`.
     package let device: String
-    /// What is offered: a type of devices or services, or the device itself.
+    /// The advertised device type, service type or device.
     package let urn: String
-    /// `LOCATION`, a URL; empty where none is told.
+    /// The `LOCATION` URL; empty if it is missing.
     package let location: String
-    /// Seconds that it may be believed.
+    /// How long the announcement is valid, in seconds.
     package let maxAge: Int64
-    /// Grows whenever the device starts; nil for devices that tell none.
+    /// Increases each time the device boots; nil if the device does not send it.
     package let bootID: Int64?
 
     /// The longest datagram that is read.
     package static let octetsMax = 8_192
-    /// Octets of an id, a URN and a URL. Longer ones are nobody's.
+    /// The maximum lengths in bytes of an ID, a URN and a URL. No real device exceeds them.
     static let (deviceMax, urnMax, locationMax) = (255, 255, 2_048)
-    /// What counts where a device does not say how long it may be believed: the least that it should say.
+    /// Used when `max-age` is missing. It is the minimum that the specification recommends.
     static let maxAgeDefault: Int64 = 1_800
-    /// Who says more would stay for ever when it breaks.
+    /// Caps `max-age` so that a failed device does not stay registered indefinitely.
     static let maxAgeLongest: Int64 = 86_400
 
-    /// Reads a datagram. Devices differ in letter case, in spaces and in how their lines end; what they say may not be
-    /// missing.
+    /// Parses a datagram. Case, spacing and line endings vary between devices and are tolerated; required headers must
+    /// be present.
     package init(_ datagram: [UInt8]) throws(Fault) {
         guard datagram.count <= Self.octetsMax else { throw .unusable }
         var lines = datagram.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
-        // What follows the last end of a line was cut off.
+        // Text after the last newline is a truncated line.
         lines.removeLast()
         let isNotice: Bool
         let start = lines.popFirst().map { String(decoding: Self.visible($0), as: UTF8.self) } ?? ""
@@ -76,12 +76,12 @@ package struct SSDPMessage: Hashable, Sendable {
         }
     }
 
-    /// Names of what is read here: most datagrams are nobody's, and the rest of them costs nothing.
+    /// The headers that are read. Most datagrams are irrelevant, so other headers are skipped without being decoded.
     private static let names = [
         "nt", "st", "nts", "usn", "location", "cache-control", "bootid.upnp.org", "nextbootid.upnp.org",
     ].map { (text: $0, octets: Array($0.utf8)) }
 
-    /// The fields by their names, up to the empty line; of equal ones the first, as HTTP's readers take it.
+    /// Returns the known headers up to the empty line. The first of duplicate headers wins.
     private static func fields(_ lines: ArraySlice<ArraySlice<UInt8>>) -> [String: String] {
         var fields: [String: String] = [:]
         for line in lines {
@@ -97,7 +97,7 @@ package struct SSDPMessage: Hashable, Sendable {
         return fields
     }
 
-    /// A line without its end. Control characters, which nothing that is read here may have, end it as well.
+    /// Returns a line up to its first control character other than tab.
     private static func visible(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         line.prefix { $0 >= 0x20 && $0 != 0x7f || $0 == UInt8(ascii: "\t") }
     }
@@ -109,20 +109,20 @@ package struct SSDPMessage: Hashable, Sendable {
         return rest
     }
 
-    /// Whether a name is one in small letters, whatever its own are.
+    /// Compares `name` case-insensitively with the lowercase name `small`.
     private static func isSame(_ small: [UInt8], _ name: ArraySlice<UInt8>) -> Bool {
         small.count == name.count
             && zip(small, name).allSatisfy { $0 == ((0x41...0x5a).contains($1) ? $1 | 0x20 : $1) }
     }
 
-    /// Seconds in a text like `no-cache, max-age = 60`; nil where it names none.
+    /// Returns the seconds in a value such as `no-cache, max-age = 60`; nil if there is no valid `max-age`.
     private static func maxAge(_ text: String) -> Int64? {
         for directive in text.split(separator: ",") {
             let parts = directive.filter { $0 != " " && $0 != "\t" && $0 != "\"" }.split(separator: "=", maxSplits: 1)
             guard parts.count == 2, parts[0].lowercased() == "max-age" else { continue }
             let digits = parts[1]
             guard !digits.isEmpty, digits.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else { return nil }
-            // A number that is too long for one is as good as the longest.
+            // Treat overflow as the maximum.
             return min(Int64(digits) ?? maxAgeLongest, maxAgeLongest)
         }
         return nil

@@ -1,9 +1,9 @@
 import JSON
 import RegistryStore
 
-/// What is taken from all that devices offer, and how it is called: `ssdp.tags` of RackHD's `registry.json`.
+/// The URNs to register and their tags: `ssdp.tags` in RackHD's `registry.json`.
 package struct SSDPNames: Hashable, Sendable {
-    /// What keeps a list from being one, as it goes on after the list's name.
+    /// An invalid URN list. The reason is printed after the list's name.
     package struct Fault: Error, Hashable, Sendable {
         package let reason: String
     }
@@ -11,13 +11,13 @@ package struct SSDPNames: Hashable, Sendable {
     /// The tag of each URN.
     package private(set) var tags: [String: String] = [:]
 
-    /// URNs in one list, and octets of a tag.
+    /// The maximum number of URNs in a list. `tagMax` is the maximum length of a tag in bytes.
     package static let countMax = 1_000
     private static let tagMax = 64
 
     package init() {}
 
-    /// What RackHD's `registry` takes where it has no file.
+    /// The defaults that RackHD's `registry` uses without a file.
     package static let ofRackHD: SSDPNames = {
         var names = SSDPNames()
         let upnp = "urn:schemas-upnp-org:"
@@ -30,7 +30,7 @@ package struct SSDPNames: Hashable, Sendable {
         return names
     }()
 
-    /// Reads `{"ssdp": {"tags": {"RackHD": ["urn:…", …]}}}`. What else stands there is somebody else's.
+    /// Parses `{"ssdp": {"tags": {"RackHD": ["urn:…", …]}}}`. Other fields are ignored.
     package init(parsing json: [UInt8]) throws(Fault) {
         let value: JSONValue
         do throws(JSONError) {
@@ -57,7 +57,7 @@ package struct SSDPNames: Hashable, Sendable {
         }
     }
 
-    /// Adds a URN. One has one tag: with two, its devices would have two names.
+    /// Adds a URN. A URN can have only one tag, or its devices would have two names.
     package mutating func add(_ urn: String, tag: String) throws(Fault) {
         func isWord(_ text: String, max: Int) -> Bool {
             (1...max).contains(text.utf8.count) && text.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f }
@@ -80,10 +80,10 @@ package struct SSDPNames: Hashable, Sendable {
         tags[urn] = tag
     }
 
-    /// Whether it was there.
+    /// Removes a URN and returns whether it was present.
     package mutating func remove(_ urn: String) -> Bool { tags.removeValue(forKey: urn) != nil }
 
-    /// As `init(parsing:)` reads it, the same text for the same list.
+    /// The list as deterministic JSON in the format of `init(parsing:)`.
     package var json: [UInt8] {
         let groups = Dictionary(grouping: tags.keys.sorted()) { tags[$0] ?? "" }
         let members = groups.sorted { $0.key < $1.key }.map { tag, urns in
@@ -92,7 +92,7 @@ package struct SSDPNames: Hashable, Sendable {
         return JSONValue.object([("ssdp", .object([("tags", .object(members))]))]).serialized()
     }
 
-    /// What a service is called by RackHD's rule; nil for what is not listed. Letter case counts.
+    /// Returns the service name by RackHD's rule; nil if the URN is not listed. URNs are case-sensitive.
     package func service(of urn: String) -> String? {
         tags[urn].map { tag in
             // `urn:schemas-upnp-org:service:api:2.0` is `service:api:2.0`.

@@ -3,14 +3,14 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Checks as clients register them.
+/// Parsing of check definitions in request bodies.
 extension Check {
-    /// Shorter times would end services that are only being restarted.
+    /// A shorter time would deregister services that are only restarting.
     private static let shortestDeregisterAfter: Int64 = 60_000
 
     /// - Parameters:
-    ///   - id: that of one without id and name.
-    ///   - isOfAgent: whether this server has to run it or to wait for heartbeats; else others say what its status is.
+    ///   - defaultID: The ID to use if the body has none.
+    ///   - isOfAgent: Whether this server runs the check or receives its heartbeats. Otherwise clients set its status.
     init(_ body: JSONMembers, id defaultID: String?, name defaultName: String?, isOfAgent: Bool) throws(APIError) {
         func text(_ name: String) throws(APIError) -> String? {
             guard let text = try body.string(name), !text.isEmpty else { return nil }
@@ -58,7 +58,7 @@ extension Check {
         return status
     }
 
-    /// Programs that somebody sends over a port are never run.
+    /// Rejects script and alias checks. regdns never runs programs that it receives over the network.
     private static func checkIsNoProgram(_ body: JSONMembers) throws(APIError) {
         let names = ["Args", "ScriptArgs", "Script", "DockerContainerID", "AliasNode", "AliasService", "OSService"]
         for name in names where isGiven(body.any(name)) {

@@ -3,7 +3,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// One check of a service or of a node: what it is, and what it has last said.
+/// A service or node check: its definition and latest result.
 struct Check: Sendable {
     enum Status: String, Sendable {
         case passing, warning, critical
@@ -14,13 +14,13 @@ struct Check: Sendable {
     var notes = ""
     var status: Status
     var output = ""
-    /// `ttl`, `http`, `tcp`, `grpc`; empty for one whose status others set through the catalog.
+    /// `ttl`, `http`, `tcp` or `grpc`; empty if clients set the status through the catalog API.
     var type = ""
-    /// In milliseconds: how long a heartbeat counts.
+    /// How long a heartbeat is valid, in milliseconds.
     var ttl: Int64?
-    /// In milliseconds: how long its service stays when it is critical; nil: for ever.
+    /// Milliseconds that the check may be critical before its service is deregistered; nil means never.
     var deregisterAfter: Int64?
-    /// What is asked how often, in Consul's words.
+    /// The probe's target, interval and options, with Consul's field names.
     var definition: [(String, JSONValue)] = []
     /// Who registered a check that needs a local registrant; see `CheckRegistrants`. The Consul API never shows it.
     var registrant: String?
@@ -43,10 +43,10 @@ struct Check: Sendable {
         type == other.type && JSONValue.object(definition) == .object(other.definition)
     }
 
-    /// Whether somebody has to send heartbeats for it to stay as it is.
+    /// Whether this is a TTL check that turns critical without further heartbeats.
     var isBeating: Bool { ttl != nil && status != .critical }
 
-    // MARK: As it is kept
+    // MARK: Stored form
 
     init(id: String, name: String, status: Status, output: String = "") {
         self.id = id
@@ -55,7 +55,7 @@ struct Check: Sendable {
         self.output = output
     }
 
-    /// Nil for what is none.
+    /// Decodes the stored form. Returns nil if it is malformed.
     init?(_ value: JSONValue) {
         guard let id = value.member("CheckID")?.stringValue,
             let status = value.member("Status")?.stringValue.flatMap(Status.init)
@@ -86,9 +86,9 @@ struct Check: Sendable {
         ]
     }
 
-    // MARK: As clients see it
+    // MARK: API form
 
-    /// - Parameter service: whose it is; nil for a check of the node.
+    /// - Parameter service: The check's service; nil for a node check.
     func shown(node: String, service: ServiceRecord?, _ indexes: [(String, JSONValue)]) -> JSONValue {
         .object(
             [("Node", .string(node))] + common + [
@@ -113,12 +113,12 @@ extension [Check] {
     /// The shortest `Check.intervalSeconds`.
     var intervalSeconds: UInt32? { compactMap(\.intervalSeconds).min() }
 
-    /// The worst status there is.
+    /// The worst status among the checks.
     var status: Check.Status {
         if contains(where: { $0.status == .critical }) { return .critical }
         return contains { $0.status == .warning } ? .warning : .passing
     }
 
-    /// How long a service with these checks stays, in milliseconds; nil: until somebody takes it out.
+    /// Milliseconds until a service with these checks is deregistered; nil if no critical check sets a limit.
     var deregisterAfter: Int64? { filter { $0.status == .critical }.compactMap(\.deregisterAfter).min() }
 }

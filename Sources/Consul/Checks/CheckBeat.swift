@@ -1,9 +1,9 @@
 import RegistryStore
 
-/// The heartbeats of a check: an entry with the lease that they restart. When it is gone, the check becomes critical.
+/// The store entry whose lease a TTL check's heartbeats renew. When it expires, the check becomes critical.
 ///
-/// So heartbeats cost what those of the other doors do, go to whichever node counts the lease, and end also when the
-/// node that took the registration is gone.
+/// These heartbeats therefore cost the same as those of other APIs, are routed to the lease's owner, and expire even if
+/// the node that registered the check has failed.
 struct CheckBeat: Sendable {
     private static let keyStart = Array("check/".utf8)
 
@@ -26,7 +26,7 @@ struct CheckBeat: Sendable {
         self.service = service
     }
 
-    /// Nil for entries that are none.
+    /// Returns nil if `entry` is not a heartbeat entry.
     init?(_ entry: Entry) {
         let parts = entry.key.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
         guard Self.isBeat(entry), parts.count == 3 else { return nil }
@@ -35,9 +35,9 @@ struct CheckBeat: Sendable {
             service: String(decoding: entry.storedValue ?? [], as: UTF8.self))
     }
 
-    /// What the heartbeats of a check need after a change.
+    /// Returns the put or delete that matches the check's new state.
     ///
-    /// - Parameter namespace: the tenant's registrations.
+    /// - Parameter namespace: The tenant's registrations namespace.
     func intent(for check: Check?, in namespace: Namespace) -> Intent {
         let key = Self.key(node: node, check: self.check)
         guard let check, check.isBeating, let ttl = check.ttl else {

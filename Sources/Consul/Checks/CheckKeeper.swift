@@ -1,17 +1,17 @@
 package import HTTPServer
 import RegistryStore
 
-/// Makes checks critical whose heartbeats have ended, and frees the keys of sessions that have: on every node, since
-/// the one that took them may be gone.
+/// Marks expired TTL checks critical and releases the keys of expired sessions. This runs on every node, because the
+/// node that created them may have failed.
 extension ConsulDoor {
-    /// How long to wait before what could not be written is tried again.
+    /// The delay before retrying a failed write.
     private static let pause: Duration = .seconds(1)
-    /// Changes of this time are looked at together: each look is a wake-up that takes the store's lock.
+    /// Changes are batched for this long, because each pass is a wake-up that takes the store's lock.
     private static let gathering: Duration = .milliseconds(5)
 
-    /// Follows the store until the task is cancelled: also wakes the clients that wait for a change.
+    /// Follows the store until the task is cancelled. This also wakes blocking queries.
     ///
-    /// - Parameter report: told what could not be written, once for each time it begins to fail.
+    /// - Parameter report: Called with the error each time writes start to fail.
     package func follow(report: @Sendable (APIError) -> Void) async {
         var open: [Entry] = []
         var hasMissedSome = true
@@ -46,12 +46,12 @@ extension ConsulDoor {
         do throws(RegistryError) {
             _ = try await changes.registry.waitForChange(after: position)
         } catch {
-            // Too many wait for the store: look again a little later.
+            // The store has too many waiters, so poll instead.
             try? await Task.sleep(for: Self.pause)
         }
     }
 
-    /// - Returns: those whose end could not be written, and why the last of them could not.
+    /// Handles expired entries. Returns those whose follow-up write failed, and the last error.
     private func end(_ entries: [Entry]) async -> (open: [Entry], failure: APIError?) {
         var open: [Entry] = []
         var failure: APIError?
@@ -76,17 +76,17 @@ extension ConsulDoor {
             try await changes.edit(
                 check: beat.check, of: holder, in: entry.namespace.with(.registrations)
             ) { check in
-                // Heartbeats that have begun anew, and a check that somebody has made critical, are left alone.
+                // Do nothing if heartbeats have resumed or the check is already critical.
                 let isBack = changes.registry.entry(namespace: entry.namespace, key: entry.key) != nil
                 if check.isBeating, !isBack { check.runOut() }
             }
         } catch  where error.status == .notFound {
-            // The check went together with its heartbeats.
+            // The check was deleted along with its heartbeat entry.
         }
     }
 
-    /// Begins heartbeats that should be there and are not: after a crash, or when the store has forgotten what happened
-    /// to them. They end by themselves when nobody sends any.
+    /// Recreates heartbeat entries that are missing after a crash or after history was compacted. They expire normally
+    /// if no heartbeat arrives.
     private func beginMissingBeats() async throws(APIError) {
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
             for record in catalog.ownServices(namespace) {

@@ -3,12 +3,12 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What an active check asks an instance.
+/// The probe that an active check sends to an instance.
 package struct CheckQuestion: Sendable {
     package enum Kind: Sendable {
         case http(url: String, method: String, headers: [(name: String, value: String)], body: String)
         case tcp(host: String, port: Int)
-        /// gRPC's health service; an empty `service` asks for the server as a whole.
+        /// gRPC's health service. An empty `service` checks the server as a whole.
         case grpc(host: String, port: Int, service: String)
     }
 
@@ -19,7 +19,7 @@ package struct CheckQuestion: Sendable {
     private static let defaultTimeout: Duration = .seconds(10)
     private static let shortestInterval: Duration = .seconds(1)
 
-    /// Nil for checks that ask nothing.
+    /// Returns nil if the check is not an active check with a valid target.
     init?(_ check: Check) {
         func value(_ name: String) -> JSONValue? { check.definition.first { $0.0 == name }?.1 }
         func text(_ name: String) -> String { value(name)?.stringValue ?? "" }
@@ -51,7 +51,7 @@ package struct CheckQuestion: Sendable {
         }
     }
 
-    /// A URL in which an IPv4 address stands without the brackets of IPv6 ones. fabio writes them around both.
+    /// Removes brackets around an IPv4 address in a URL. fabio brackets both IPv4 and IPv6 addresses.
     private static func withoutBrackets(_ url: String) -> String {
         guard let start = url.firstRange(of: "://["), let end = url[start.upperBound...].firstIndex(of: "]"),
             case .ipv4 = ServiceHost(text: String(url[start.upperBound..<end]))
@@ -116,7 +116,7 @@ extension ServiceHost {
         }
     }
 
-    /// Where clouds tell machines their secrets.
+    /// Whether the address is link-local. Cloud metadata services, which hand out credentials, use such addresses.
     fileprivate var isLinkLocal: Bool {
         switch self {
         case .ipv4(let address): address >> 16 == 0xa9fe
@@ -126,7 +126,7 @@ extension ServiceHost {
     }
 }
 
-/// What an instance has answered.
+/// The result of a probe.
 package struct CheckOutcome: Sendable {
     let status: Check.Status
     let output: String

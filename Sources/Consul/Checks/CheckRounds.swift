@@ -2,11 +2,11 @@ import HTTPServer
 import RegistryStore
 import Synchronization
 
-/// Asks the services that are registered at this agent how they are, each at its own pace.
+/// Schedules the active checks of this agent's services, each at its own interval.
 final class CheckRounds: Sendable {
-    /// Services asked at the same time; others wait for their turn, however late it is then.
+    /// The maximum number of concurrent probes. Further probes wait, even if that makes them late.
     static let questionsMax = 64
-    /// How often somebody looks who is due, and whether there is anything to ask at all.
+    /// How often the scheduler looks for due checks, and how often it wakes while there are no checks.
     private static let (step, idleStep) = (Duration.milliseconds(250), Duration.seconds(1))
 
     private struct Place: Hashable {
@@ -73,8 +73,8 @@ final class CheckRounds: Sendable {
         return await ask(question)
     }
 
-    /// Finds out what there is to ask. A new check begins at some moment of its interval, so that services which all
-    /// registered at once are not all asked at once.
+    /// Reloads the active checks from the store. A new check starts at a random point in its interval, so that services
+    /// registered together are not probed together.
     private func read() {
         var found: [Place: CheckQuestion] = [:]
         for namespace in changes.registry.namespaces() where namespace.kind == .registrations {
@@ -119,7 +119,7 @@ final class CheckRounds: Sendable {
                 (check.status, check.output) = (outcome.status, Check.kept(output: outcome.output))
             }
         } catch {
-            // The service went meanwhile, or the next round writes what this one could not.
+            // Either the service was deregistered, or the next probe will write the result.
         }
     }
 }

@@ -2,21 +2,21 @@ package import HTTPServer
 package import JSON
 import RegistryStore
 
-/// A check of a service that a catalog has found, and no client of Consul has registered. The same rules hold for it;
-/// whoever runs it keeps its status.
+/// A check for a service that was discovered from a source rather than registered through the Consul API. The same
+/// validation applies, and the caller tracks its status.
 package struct FoundCheck: Sendable {
-    /// What the service is asked how often; nil: it sends heartbeats.
+    /// The probe and its interval; nil for a TTL check.
     package let question: (text: CheckQuestion, interval: Duration)?
-    /// How long a heartbeat counts.
+    /// How long a heartbeat is valid; nil for an active check.
     package let ttl: Duration?
-    /// Whether it is well before anything is known of it.
+    /// Whether the service counts as healthy before the first result.
     package let startsWell: Bool
-    /// How long the service stays when it is ill; nil: for ever.
+    /// How long the service may be unhealthy before it is deregistered; nil means never.
     package let deregisterAfter: Duration?
 
     /// - Parameters:
-    ///   - check: as clients register one.
-    ///   - address: that of the service, which alone may be asked.
+    ///   - check: The check in the format of a Consul registration.
+    ///   - address: The service's address, which is the only allowed target.
     package init(_ check: JSONValue, at address: String) throws(APIError) {
         let check = try Check(try ServiceRecord.members(of: check.serialized()), id: "", name: "", isOfAgent: true)
         startsWell = check.status != .critical
@@ -29,7 +29,7 @@ package struct FoundCheck: Sendable {
         guard let question = CheckQuestion(check) else {
             throw APIError(.badRequest, "Invalid check", detail: "expected host:port to probe")
         }
-        // Catalogs look at what runs here.
+        // Sources are configured on this machine, so they count as local registrants.
         try question.check(isAt: address, isFromHere: true)
         self.question = (question, question.interval)
     }

@@ -2,16 +2,16 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// A node: where services run.
+/// A Consul node: a machine on which services run.
 struct NodeRecord: Sendable {
     let name: String
     var address: String
     var id = ""
     var taggedAddresses: JSONValue?
     var meta: [(name: String, text: String)] = []
-    /// Those of the node itself.
+    /// The node's own checks, excluding those of its services.
     var checks: [Check] = []
-    /// Of the store's entry; nil for nodes that nobody has registered and that services only name.
+    /// The store entry; nil for a node that is not registered and is known only from its services.
     private(set) var entry: Entry?
 
     init(name: String, address: String) {
@@ -19,16 +19,16 @@ struct NodeRecord: Sendable {
         self.address = address
     }
 
-    // MARK: In the store
+    // MARK: Stored form
 
     private static let keyStart = Array("node/".utf8)
-    /// The keys of all nodes that somebody has registered, among those of `Namespace.Kind.consul`.
+    /// The key range of all registered nodes in `Namespace.Kind.consul`.
     static let keys = KeyRange(prefix: keyStart)
 
-    /// Names that differ in letter case alone are one node's, as in the DNS.
+    /// Returns a node's key. Node names are case-insensitive, as in the DNS.
     static func key(of name: String) -> [UInt8] { keyStart + KeyLayout.encode(name.lowercased().utf8) }
 
-    /// The name in lower case of the node that a key is of; nil for other keys.
+    /// Returns the lowercase node name in a key; nil if it is not a node key.
     static func name(ofKey key: [UInt8]) -> String? {
         key.starts(with: keyStart) ? KeyLayout.decode(key[keyStart.count...]) : nil
     }
@@ -45,7 +45,7 @@ struct NodeRecord: Sendable {
         return .object(members)
     }
 
-    /// Nil for entries that are no node.
+    /// Returns nil if `entry` is not a node.
     init?(_ entry: Entry) {
         guard entry.key.starts(with: Self.keyStart), let value = try? JSONValue.parse(entry.storedValue ?? []) else {
             return nil
@@ -66,9 +66,10 @@ struct NodeRecord: Sendable {
         checks = (value.member("Checks")?.arrayValue ?? []).compactMap(Check.init)
     }
 
-    // MARK: As clients see it
+    // MARK: API form
 
-    /// Programs like Traefik tell instances apart by this and the service's id, so every node has one.
+    /// The node's ID, derived from its name if it has none. Clients such as Traefik identify instances by node ID and
+    /// service ID.
     var shownID: JSONValue { .string(id.isEmpty ? UUIDText.named(name.lowercased()) : id) }
 
     var metaShown: JSONValue { .object(meta.map { ($0.name, .string($0.text)) }) }
@@ -85,7 +86,7 @@ struct NodeRecord: Sendable {
             ] + Self.indexes(of: entry))
     }
 
-    /// Consul's numbers of the first and the last write; 0 where there was none.
+    /// Returns Consul's `CreateIndex` and `ModifyIndex` fields, which are 0 without an entry.
     static func indexes(of entry: Entry?) -> [(String, JSONValue)] {
         [
             ("CreateIndex", .number("\(entry?.createRevision ?? 0)")),

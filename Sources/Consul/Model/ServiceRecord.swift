@@ -3,10 +3,10 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// An instance of a service as Consul knows it. The one mapping to the store's `Registration`, and back from those that
-/// any door wrote.
+/// A service instance in Consul's model. This is the only mapping to the store's `Registration`, and back from
+/// registrations written through any API.
 struct ServiceRecord: Sendable {
-    /// What the store says of where such registrations came from.
+    /// The `InstanceAttributes.origin` of services registered through the Consul API.
     static let origin = "consul"
 
     struct Weights: Sendable {
@@ -18,7 +18,7 @@ struct ServiceRecord: Sendable {
     var tags: [String] = []
     /// Unique on its node.
     var id: String
-    /// The node that it runs on, and where that is: there the service is as well when it names no address.
+    /// The node that it runs on. The node's address is used if the service has none.
     var node: String
     var nodeAddress: String
     var address = ""
@@ -28,7 +28,7 @@ struct ServiceRecord: Sendable {
     var weights = Weights()
     var enableTagOverride = false
     var checks: [Check] = []
-    /// Whether a check of its node is critical, which takes all that runs there out of the DNS.
+    /// Whether a check of its node is critical, which removes all of the node's services from the DNS.
     var isNodeCritical = false
 
     init(name: String, id: String, node: String, nodeAddress: String) {
@@ -41,19 +41,19 @@ struct ServiceRecord: Sendable {
     /// The address of the service, or of its node if it has none.
     var effectiveAddress: String { address.isEmpty ? nodeAddress : address }
 
-    // MARK: In the store
+    // MARK: Stored form
 
-    /// Ids are unique in the whole store there.
+    /// The instance ID in the store. It includes the node, since Consul's IDs are unique only per node.
     var storeID: String { Self.storeID(node: node, id: id) }
 
     static func storeID(node: String, id: String) -> String { NodeServiceID(node: node, id: id).text }
 
-    /// Whether a catalog has found the instance on a node, whose name its id has as those of Consul's clients do.
+    /// Whether the instance is an SSDP device. Its ID includes a node name, like those of Consul services.
     private static func isDevice(_ instance: InstanceAttributes) -> Bool {
         instance.origin.utf8.starts(with: "ssdp@".utf8)
     }
 
-    /// The node that an instance runs on, without a look into all that is kept of it.
+    /// Returns an instance's node without parsing its `extra`.
     static func node(of entry: Entry) -> String {
         if let instance = entry.instance, instance.origin == origin || isDevice(instance) {
             return NodeServiceID.node(of: instance.id)
@@ -62,14 +62,15 @@ struct ServiceRecord: Sendable {
         return host.isEmpty ? entry.identity?.id ?? "" : host
     }
 
-    /// Whether an instance was registered without an address, so that its node's is meant. Asked by the DNS, and so
-    /// without reading all that is kept.
+    /// Whether an instance was registered without an address and so uses its node's. The DNS server calls this, so it
+    /// avoids parsing `extra`.
     static func hasNoAddress(_ entry: Entry) -> Bool {
         guard let instance = entry.instance, instance.origin == origin else { return false }
         return instance.extra?.contains(text: #""Address":"""#) ?? false
     }
 
-    /// Whether any check asks the instance itself; not for what came as a key of etcd's, which nobody has looked at.
+    /// Whether the instance has an active check. False for values written through the etcd API, which were never
+    /// validated.
     static func hasActiveChecks(_ entry: Entry) -> Bool {
         guard entry.storedValue == nil, let instance = entry.instance, instance.origin == origin else { return false }
         return instance.extra?.contains(text: #""Interval":"#) ?? false
@@ -87,8 +88,8 @@ struct ServiceRecord: Sendable {
         case isNodeCritical = "IsNodeCritical"
     }
 
-    /// What the store keeps. The DNS answers as long as no check is critical, with the address of the node where the
-    /// service has none.
+    /// The registration to store. It resolves unless a check is critical, to the node's address if the service has
+    /// none.
     var registration: Registration {
         let place = effectiveAddress
         let isIPv6 = place.contains(":") && !place.hasPrefix("[")
@@ -117,10 +118,10 @@ struct ServiceRecord: Sendable {
         return .object(members.map { ($0.0.rawValue, $0.1) })
     }
 
-    /// Nil for entries that are no instance.
+    /// Returns nil if `entry` is not an instance.
     init?(_ entry: Entry) {
         guard let registration = entry.registration, let identity = entry.identity else { return nil }
-        // What other doors and catalogs wrote runs on a node with the name of its host.
+        // Instances from other APIs and from sources appear on a node named after their host.
         self.init(
             name: identity.service, id: identity.id, node: Self.node(of: entry), nodeAddress: registration.host.text)
         tags = identity.tags
@@ -149,7 +150,8 @@ struct ServiceRecord: Sendable {
         guard storeID == instance.id, checks.count == checkCount else { return nil }
     }
 
-    /// Somebody has taken the instance out of the DNS by another door, which no check of its own tells.
+    /// Returns a synthetic critical check for an instance whose status, set through another API, removes it from the
+    /// DNS.
     private static func otherStatus(_ status: String, _ id: String) -> Check {
         Check(
             id: "\(otherStatusMark)\(id)", name: "Registered status", status: .critical,
@@ -158,7 +160,7 @@ struct ServiceRecord: Sendable {
 
     private static let otherStatusMark = "_status:"
 
-    /// Without what is derived from the entry: to be written again.
+    /// Returns the record without its synthetic checks, for writing back.
     func withoutDerivedChecks() -> ServiceRecord {
         var record = self
         record.checks.removeAll { $0.id.hasPrefix(Self.otherStatusMark) }
@@ -183,11 +185,11 @@ struct ServiceRecord: Sendable {
 
     private static func meta(_ metadata: [UInt8]?) -> [(name: String, text: String)] {
         guard case .object(let members)? = metadata.flatMap({ try? JSONValue.parse($0) }) else { return [] }
-        // Clients of Consul read a map of texts and nothing else.
+        // Consul clients accept only a map of strings.
         return members.map { ($0.0, $0.1.stringValue ?? String(decoding: $0.1.serialized(), as: UTF8.self)) }
     }
 
-    // MARK: As clients see it
+    // MARK: API form
 
     private var weightsShown: JSONValue {
         .object([("Passing", .number("\(weights.passing)")), ("Warning", .number("\(weights.warning)"))])
@@ -196,7 +198,7 @@ struct ServiceRecord: Sendable {
     private var metaShown: JSONValue { .object(meta.map { ($0.name, .string($0.text)) }) }
     private var tagsShown: JSONValue { .array(tags.map(JSONValue.string)) }
 
-    /// As a service of an agent, of a node, and in health answers.
+    /// Returns the service as it appears in agent, node and health responses.
     func shown(_ more: [(String, JSONValue)]) -> JSONValue {
         var members: [(String, JSONValue)] = [
             ("ID", .string(id)), ("Service", .string(name)), ("Tags", tagsShown), ("Meta", metaShown),
@@ -207,7 +209,7 @@ struct ServiceRecord: Sendable {
         return .object(members + more)
     }
 
-    /// As the catalog lists it.
+    /// Returns the service as it appears in `catalog/service`.
     func listed(on node: NodeRecord, _ datacenter: String, _ indexes: [(String, JSONValue)]) -> JSONValue {
         .object(
             [

@@ -1,12 +1,12 @@
 import Basics
 import RegistryStore
 
-/// Ids that nobody else has (RFC 9562).
+/// Generates UUID strings (RFC 9562).
 enum UUIDText {
-    /// A random one (section 5.4).
+    /// Returns a random UUID (section 5.4).
     static func random() -> String { text((0..<16).map { _ in .random(in: 0...255) }, version: 4) }
 
-    /// That of a name, the same on every node (section 5.8).
+    /// Returns a UUID derived from a name, which is the same on every node (section 5.8).
     static func named(_ name: String) -> String {
         var hash = KeyedHash(.shared)
         hash.append(name)

@@ -2,17 +2,17 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// How the services of this agent are, said by the answer's status as well: for load balancers that look at nothing
-/// else.
+/// The `agent/health/service` endpoints. They also report health in the HTTP status, for load balancers that check
+/// nothing else.
 extension ConsulDoor {
     private struct Health {
-        /// The worst that a check says.
+        /// The aggregated status: `maintenance`, or the worst status among the checks.
         let word: String
         let status: HTTPStatus
         /// Built on demand, because it repeats the checks of the node for each service.
         let shown: () -> JSONValue
 
-        /// - Parameter node: the checks of the node, which speak for all that runs there.
+        /// - Parameter node: The node's checks, which apply to all of its services.
         init(_ record: ServiceRecord, _ node: [Check], on name: String) {
             let checks = node + record.checks
             word = checks.contains(where: \.isMaintenance) ? "maintenance" : checks.status.rawValue
@@ -63,7 +63,7 @@ extension ConsulDoor {
             answer = HTTPAnswer(
                 status: .ok, headers: [.contentType: "text/plain; charset=utf-8"], body: .bytes(Array(word.utf8)))
         }
-        // 200, 429 and 503 stand in the order of trouble.
+        // The worst health has the highest status code: 200, 429, 503.
         answer.status = worst?.status ?? .notFound
         return answer
     }
@@ -73,6 +73,6 @@ extension Check {
     static let nodeMaintenance = "_node_maintenance"
     static let serviceMaintenance = "_service_maintenance:"
 
-    /// Whether somebody has taken its service or node out by `agent/maintenance`.
+    /// Whether this check represents maintenance mode for its service or node.
     fileprivate var isMaintenance: Bool { id == Self.nodeMaintenance || id.hasPrefix(Self.serviceMaintenance) }
 }

@@ -2,8 +2,8 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What the catalog and the health routes list. Both have the instances of a service in the same order, which some
-/// clients rely on.
+/// The catalog and health endpoints that read. Both list a service's instances in the same order, which some clients
+/// rely on.
 struct ConsulCatalog: Sendable {
     let registry: Registry
     let agent: ConsulAgent
@@ -16,7 +16,7 @@ struct ConsulCatalog: Sendable {
 
         var indexes: [(String, JSONValue)] { NodeRecord.indexes(of: entry) }
 
-        /// Those of the node and of the service.
+        /// The node's checks followed by the service's.
         var checks: [JSONValue] {
             node.checks.map { $0.shown(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
                 + record.checks.map { $0.shown(node: node.name, service: record, indexes) }
@@ -27,7 +27,7 @@ struct ConsulCatalog: Sendable {
 
     // MARK: Nodes
 
-    /// Nodes that somebody has registered, by name in lower case.
+    /// Returns the registered nodes by lowercase name.
     private func registeredNodes(_ tenant: Namespace) -> [String: NodeRecord] {
         let entries = registry.range(
             namespace: tenant.with(.consul), lower: NodeRecord.keys.lower, upper: NodeRecord.keys.upper
@@ -36,7 +36,7 @@ struct ConsulCatalog: Sendable {
         }
     }
 
-    /// All nodes by name: this one, those that were registered, and those that services name.
+    /// Returns all nodes sorted by name: this node, the registered nodes, and the nodes that services refer to.
     private func nodes(_ tenant: Namespace) -> [NodeRecord] {
         var nodes = registeredNodes(tenant)
         func add(_ node: NodeRecord) {
@@ -56,7 +56,7 @@ struct ConsulCatalog: Sendable {
         return try answer(nodes.lazy.map { $0.shown(agent.datacenter) }, request)
     }
 
-    /// Whether a node has all metadata that a query asks for, each as `name:value`.
+    /// Whether a node matches every `name:value` pair of `?node-meta=`.
     private func has(_ node: NodeRecord, _ wanted: [String]) -> Bool {
         wanted.allSatisfy { pair in
             let parts = pair.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
@@ -64,7 +64,7 @@ struct ConsulCatalog: Sendable {
         }
     }
 
-    /// One node with its services; `null` where there is none.
+    /// Responds with one node and its services, or `null` if it does not exist.
     func node(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let items = items(onNode: request.name, request.namespace)
         guard let node = node(named: request.name, items, request.namespace) else { return try .consul(.null, request) }
@@ -73,7 +73,7 @@ struct ConsulCatalog: Sendable {
         }
     }
 
-    /// The same with the services as a list.
+    /// Responds with one node and its services as a list.
     func nodeServices(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let items = items(onNode: request.name, request.namespace)
         let node = node(named: request.name, items, request.namespace)?.shown(agent.datacenter) ?? .null
@@ -110,14 +110,14 @@ struct ConsulCatalog: Sendable {
 
     /// Lazy, so that a list that reaches `ResponseLimit` does not parse the remaining entries.
     private func items(_ entries: [Entry], _ tenant: Namespace) -> AnySequence<Item> {
-        // Each node is looked for once, however many there are in all.
+        // Look up each node only once.
         var known: [String: NodeRecord?] = [:]
         // A lazy `compactMap` over a collection may run its closure twice for an element.
         let items = AnySequence(entries).lazy.compactMap { entry -> Item? in
             guard let record = ServiceRecord(entry) else { return nil }
             let registered = known[record.node] ?? registeredNode(record.node, tenant)
             known[record.node] = .some(registered)
-            // One that nobody has registered is known by its services alone.
+            // An unregistered node is known only from its services.
             let node = registered ?? NodeRecord(name: record.node, address: record.nodeAddress)
             return Item(record: record, node: node, entry: entry)
         }
@@ -130,10 +130,10 @@ struct ConsulCatalog: Sendable {
             registry.instances(namespace: tenant).filter { ServiceRecord.node(of: $0).lowercased() == name }, tenant)
     }
 
-    /// Nodes by which a question about a service is told of changes; with more it is told of all nodes' changes.
+    /// The most nodes that a service query watches individually. With more, it watches all nodes.
     private static let nodesFollowed = 64
 
-    /// What an answer about a service is made of: its instances, and the nodes that they run on.
+    /// Returns the topics that a service query depends on: its instances and their nodes.
     func topics(ofService name: String, _ tenant: Namespace) -> [ChangeIndex.Topic] {
         var nodes: Set<String> = []
         for entry in registry.instances(namespace: tenant, ofServiceInAnyCase: name) {
@@ -144,7 +144,7 @@ struct ConsulCatalog: Sendable {
         return [service] + (nodes.count > Self.nodesFollowed ? [.nodes(tenant)] : nodes.map { .node(tenant, $0) })
     }
 
-    /// The instances of the service that the path names, as far as the query wants them.
+    /// Returns the instances of the service in the path, filtered by `?tag=` and `?node-meta=`.
     private func items(_ request: ConsulRequest) -> some Sequence<Item> {
         let (tags, meta) = (request.values("tag"), request.values("node-meta"))
         let entries = registry.instances(namespace: request.namespace, ofServiceInAnyCase: request.name)
@@ -152,13 +152,13 @@ struct ConsulCatalog: Sendable {
             .filter { item in tags.allSatisfy(item.record.tags.contains) && has(item.node, meta) }
     }
 
-    /// The names of all services with the tags that any of their instances has.
+    /// Responds with all service names, each with the union of its instances' tags.
     func services(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let meta = request.values("node-meta")
         var names: [(name: String, tags: [String])] = []
         var known: Set<String> = []
         func add(_ name: String, _ tags: [String]) {
-            // Instances come by service.
+            // Instances are ordered by service.
             if names.last?.name.isExactly(name) != true {
                 names.append((name, []))
                 known = []
@@ -195,7 +195,7 @@ struct ConsulCatalog: Sendable {
             }, request)
     }
 
-    /// The checks of a service, without those of its nodes.
+    /// Responds with a service's checks, excluding those of its nodes.
     func checks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         try answer(items(request).lazy.flatMap(serviceChecks), request)
     }
@@ -204,7 +204,7 @@ struct ConsulCatalog: Sendable {
         item.record.checks.map { $0.shown(node: item.node.name, service: item.record, item.indexes) }
     }
 
-    /// All checks of a node and of what runs on it.
+    /// Responds with the checks of a node and of its services.
     func nodeChecks(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let items = items(onNode: request.name, request.namespace)
         let own = node(named: request.name, items, request.namespace).map(ownChecks) ?? []
@@ -220,7 +220,7 @@ struct ConsulCatalog: Sendable {
         node.checks.map { $0.shown(node: node.name, service: nil, NodeRecord.indexes(of: node.entry)) }
     }
 
-    /// All checks there are with a status; `any` asks for all.
+    /// Responds with all checks that have a status; `any` matches every status.
     func state(_ request: ConsulRequest) throws(APIError) -> HTTPAnswer {
         let nodes = registeredNodes(request.namespace).values.sorted { $0.name < $1.name }
         let items = items(registry.instances(namespace: request.namespace), request.namespace)
@@ -243,7 +243,7 @@ struct ConsulCatalog: Sendable {
 
     // MARK: The agent
 
-    /// What was registered at this agent.
+    /// Returns the services registered at this agent.
     func ownServices(_ tenant: Namespace, where isWanted: (Entry) -> Bool = { _ in true }) -> AnySequence<ServiceRecord>
     {
         ownServices(among: registry.instances(namespace: tenant).filter(isWanted))

@@ -1,6 +1,6 @@
 package import RegistryStore
 
-/// What the DNS asks of nodes: quick looks into the registrations of the default namespace.
+/// Fast node lookups in the default namespace, for the DNS server.
 package struct ConsulNodes: Sendable {
     let registry: Registry
     let agent: ConsulAgent
@@ -10,8 +10,8 @@ package struct ConsulNodes: Sendable {
         self.agent = agent
     }
 
-    /// A node that somebody has registered, or this one, by its name in any letter case: its address, and its metadata
-    /// as `name=value`, or as the value alone where the name begins so (RFC 1464).
+    /// Looks up a registered node, or this node, by case-insensitive name. Returns its address and its metadata as
+    /// `name=value` strings (RFC 1464), or the bare value if the name starts with `rfc1035-`.
     package func node(named name: String) -> (host: ServiceHost, texts: [String])? {
         let key = NodeRecord.key(of: name)
         if let entry = registry.entry(namespace: Namespace.default.with(.consul), key: key),
@@ -23,7 +23,7 @@ package struct ConsulNodes: Sendable {
         return name.lowercased() == agent.node.lowercased() ? (ServiceHost(text: agent.address), []) : nil
     }
 
-    /// The node of an instance that has no address but its node's; nil for all others.
+    /// Returns the node of an instance that has no address of its own; nil for all other instances.
     package func nodeAlone(of entry: Entry) -> String? {
         ServiceRecord.hasNoAddress(entry) ? ServiceRecord.node(of: entry) : nil
     }

@@ -2,19 +2,19 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What `?filter=` asks for: `Service.Meta.v == "2" and "a" in Service.Tags`.
+/// A parsed `?filter=` expression, such as `Service.Meta.v == "2" and "a" in Service.Tags`.
 indirect enum Filter: Sendable {
     case all([Filter])
     case any([Filter])
     case not(Filter)
     case equals(Selector, String)
-    /// Whether a list has an element, a map a name, or a text a part.
+    /// Matches an element of a list, a key of a map, or a substring of a string.
     case contains(Selector, String)
     case isEmpty(Selector)
 
     typealias Selector = [String]
 
-    // MARK: Looking
+    // MARK: Evaluation
 
     func matches(_ value: JSONValue) -> Bool {
         switch self {
@@ -57,7 +57,7 @@ indirect enum Filter: Sendable {
     }
 }
 
-/// Reads filters: words, texts in quotes, and signs.
+/// Parses filter expressions.
 struct FilterReader {
     private enum Token: Equatable {
         case word(String)
@@ -66,7 +66,7 @@ struct FilterReader {
         case end
     }
 
-    /// Parentheses and negations within each other.
+    /// The maximum nesting depth of parentheses and negations.
     private static let depthMax = 32
 
     private var rest: Substring
@@ -125,7 +125,7 @@ struct FilterReader {
                 token = .text(text)
                 return
             }
-            // Go's quotes take escapes, its other ones do not.
+            // As in Go, double quotes allow escapes and backticks do not.
             if next == "\\", quote == "\"", let escaped = rest.popFirst() {
                 text.append(escaped)
             } else {

@@ -3,20 +3,22 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Consul's keys. The value of each is a key of the store, `/consul/kv/<key>`, which etcd's clients see as well; what
-/// it has beside the value (flags, who holds it) lies among the keys of `Namespace.Kind.consul`. A store elsewhere
-/// follows the keys of names alone and what belongs to tenants, so that there the values are of that kind, too.
+/// The Consul KV store.
+///
+/// Each value is stored under `/consul/kv/<key>`, where etcd clients can also see it. Its attributes (flags and lock)
+/// are stored in `Namespace.Kind.consul`. With an external store, which is mirrored only for SkyDNS keys and tenant
+/// data, the values are in that kind too.
 struct KeyValues: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
 
-    /// Whether this node alone decides what is written: then writes may depend on what is there.
+    /// Whether writes are serialized, so that conditional writes are safe. False in a gossip cluster.
     let decidesAlone: Bool
 
     private static let start = Array("/consul/kv/".utf8)
     private static let attributesStart = Array("kv/".utf8)
 
-    /// The key of Consul that a key of the store is; nil when it is none.
+    /// Returns the Consul key for a store key; nil if it is not under `/consul/kv/`.
     static func name(ofKey key: [UInt8]) -> ArraySlice<UInt8>? {
         key.starts(with: start) ? key[start.count...] : nil
     }
@@ -32,7 +34,7 @@ struct KeyValues: Sendable {
 
     // MARK: Reading
 
-    /// What an answer is made of: one key, or the folder in which all asked for are.
+    /// Returns the topic that a query depends on: one key, or the folder that contains the requested prefix.
     func topics(_ request: ConsulRequest) -> [ChangeIndex.Topic] {
         let name = Array(request.name.utf8)[...]
         return [.keys(request.namespace, Self.isOfMany(request) ? ChangeIndex.folder(ofPrefix: name) : name)]
@@ -84,7 +86,7 @@ struct KeyValues: Sendable {
             ?? KeyAttributes()
     }
 
-    /// The names alone, each only to the first separator after what was asked for.
+    /// Returns the key names, each truncated after the first separator that follows the prefix.
     private func names(_ entries: [Entry], _ request: ConsulRequest) -> some Sequence<JSONValue> {
         let separator = Array((request.value("separator") ?? "").utf8)
         let asked = request.name.utf8.count

@@ -2,10 +2,10 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What `?near=` asks for: what is on close nodes first.
+/// Support for `?near=`, which sorts results by the distance of their node.
 extension ConsulDoor {
-    /// Puts a list in the order that the client asks for. This comes after the wait for a change: how far nodes are
-    /// changes all the time, and is no news by itself.
+    /// Sorts a list response by `?near=`. This happens after blocking, because round-trip times change constantly and
+    /// must not wake a blocking query.
     func nearestFirst(
         _ answer: HTTPAnswer, to request: ConsulRequest, by look: (ConsulRequest) throws(APIError) -> HTTPAnswer
     ) async throws(APIError) -> HTTPAnswer {
@@ -17,8 +17,8 @@ extension ConsulDoor {
         return answer
     }
 
-    /// How far nodes are from one of them, by name in lower case. From others than this one nothing is known but that
-    /// they are near to themselves.
+    /// Returns the distances from `node` by lowercase name. For a node other than this one, only its distance to itself
+    /// is known.
     private func distances(from node: String) async -> [String: Int64] {
         let own = agent.node.lowercased()
         guard node == "_agent" || node == own else { return [node: 0] }

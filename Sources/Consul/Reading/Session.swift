@@ -3,10 +3,10 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// A session: who holds keys has one, and loses them when it ends.
+/// A Consul session. Locks are held by a session and are lost when it expires or is destroyed.
 struct Session: Sendable {
     enum Behavior: String, Sendable {
-        /// What happens to the keys that it holds at its end.
+        /// Whether the session's keys are released or deleted when it is invalidated.
         case release, delete
     }
 
@@ -29,7 +29,7 @@ struct Session: Sendable {
         self.node = node
     }
 
-    // MARK: In the store
+    // MARK: Stored form
 
     private static let keyStart = Array("session/".utf8)
     static let keys = KeyRange(prefix: keyStart)
@@ -70,12 +70,12 @@ struct Session: Sendable {
             lease: lease.map { .own(milliseconds: $0) } ?? .permanent, preconditions: preconditions)
     }
 
-    // MARK: With clients
+    // MARK: API form
 
     private static let shortestTTL: Int64 = 10_000
     private static let longestTTL: Int64 = 86_400_000
 
-    /// - Parameter body: empty for a session without a name that only ends when it is destroyed.
+    /// - Parameter body: May be empty, which creates an unnamed session without a TTL.
     init(_ body: [UInt8], node: String) throws(APIError) {
         id = UUIDText.random()
         self.node = node

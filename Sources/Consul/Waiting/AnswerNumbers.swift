@@ -1,10 +1,10 @@
 import RegistryStore
 
-/// The number that the last answer to each question had. It stays as long as the answer does, whatever else changes
-/// beside it, so that who has seen an answer is not told it again.
+/// The `X-Consul-Index` of the latest response to each query. It changes only when the response does, so unrelated
+/// writes do not make clients receive the same response again.
 struct AnswerNumbers {
-    /// Questions remembered. Beyond that the half that has not changed for longest is forgotten: who asks one of those
-    /// again may be told the same answer once more.
+    /// The maximum number of queries tracked. Beyond it, the half that changed least recently is evicted, and their
+    /// clients may receive an unchanged response once more.
     static let questionsMax = 65_536
 
     private struct Known {
@@ -16,13 +16,14 @@ struct AnswerNumbers {
 
     var count: Int { known.count }
 
-    /// - Parameters:
-    ///   - revision: when something that the answer is made of has changed last.
+    /// Returns the index for a response, given its digest.
+    ///
+    /// - Parameter revision: The last revision at which any of the query's topics changed.
     mutating func number(ofAnswer digest: UInt64, to question: UInt64, changedAt revision: Int64) -> Int64 {
         var number = revision
         if let last = known[question] {
             if last.digest == digest { return last.number }
-            // Revisions may fall when a store elsewhere begins anew.
+            // Revisions can decrease when an external store is reset.
             number = max(revision, last.number &+ 1)
         } else if known.count >= Self.questionsMax {
             let numbers = known.values.map(\.number).sorted()
@@ -34,7 +35,7 @@ struct AnswerNumbers {
     }
 }
 
-/// Short numbers for questions and answers, in which nobody can make two of them alike.
+/// Hashes queries and responses with a random key, so that clients cannot construct collisions.
 struct AnswerHash: Sendable {
     private let key = KeyedHash.Key(low: .random(in: 0...(.max)), high: .random(in: 0...(.max)))
 

@@ -1,35 +1,36 @@
 import HTTPServer
 import RegistryStore
 
-/// How clients wait for another answer.
+/// Blocking queries.
 extension ChangeIndex {
-    /// An answer as it is now.
+    /// The current response to a query.
     private struct News {
         var answer: HTTPAnswer
-        /// What clients come back with.
+        /// The `X-Consul-Index`, which clients send back as `?index=`.
         let number: Int64
-        /// What it is made of, and when that has changed last.
+        /// The topics that the response depends on. `revision` is when they last changed.
         let topics: [Topic]
         let revision: Int64
     }
 
-    /// Answers with a number that stays as long as the answer does: at once, or, when the client comes with that
-    /// number, when the answer has become another one or the client's time is over.
+    /// Runs a query. It responds immediately unless `?index=` is the current index; then it blocks until the response
+    /// changes or the wait time expires.
     ///
-    /// - Parameter topics: what the answer is made of, as things are; asked before each look.
+    /// - Parameter topics: Returns the topics that the response currently depends on. It is called before each
+    ///   evaluation.
     func answer(
         _ request: ConsulRequest, _ topics: () -> [Topic], by look: () throws(APIError) -> HTTPAnswer
     ) async throws(APIError) -> HTTPAnswer {
         let question = hash(request.question)
-        // Who comes back after a change mostly does so with many others, and goes on waiting.
+        // After a change, many clients tend to return with the same blocking query, so they share the response.
         var news = try settled(question, topics, look, isShared: request.wait != nil)
         if let wait = request.wait, wait.index == news.number {
             guard let slot = waitingSlot(for: request.namespace) else { throw tooManyWait }
             defer { withExtendedLifetime(slot) {} }
-            // Clients that all began at one moment do not all come back at one moment.
+            // Add jitter so that clients that started together do not all return together.
             let end = ContinuousClock.now + wait.time + wait.time * Double.random(in: 0...0.0625)
             while news.number == wait.index, !Task.isCancelled, .now < end {
-                // Who waits holds no answer: there may be many, and lists are long.
+                // Release the body while blocked: there may be many waiters with large responses.
                 news.answer = HTTPAnswer(status: .ok)
                 guard await self.wait(for: news.topics, after: news.revision, until: end) else { throw tooManyWait }
                 news = try settled(question, topics, look, isShared: true)
@@ -48,8 +49,8 @@ extension ChangeIndex {
             detail: "the limit is \(waitingMax) per node; retry later or use another node", retryAfterSeconds: 5)
     }
 
-    /// Looks made anew when something happened meanwhile. The last one may be a moment older than its revision says,
-    /// and whoever comes back with its number is answered at once.
+    /// The maximum number of evaluations when topics keep changing meanwhile. The last result may be slightly stale,
+    /// and a client that returns with its index gets an immediate response.
     private static let looksMax = 4
 
     private func settled(
@@ -73,7 +74,7 @@ extension ChangeIndex {
         }
     }
 
-    /// - Returns: false when too many wait already.
+    /// Returns false if there are too many blocking queries.
     private func wait(for topics: [Topic], after revision: Int64, until end: ContinuousClock.Instant) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await self.wait(for: topics, after: revision) }

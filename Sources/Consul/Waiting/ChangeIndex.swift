@@ -2,23 +2,22 @@ import HTTPServer
 import RegistryStore
 import Synchronization
 
-/// When each thing that clients ask for has last changed, and who waits for its next change.
+/// Tracks when each `Topic` last changed, and wakes the blocking queries that wait for it.
 ///
-/// The revisions of the store count everything, and a client must not wake for what it has not asked for. So the
-/// store's feed is read once, here, and its revisions noted by `Topic`. Nothing is noted before somebody asks the first
-/// time.
+/// The store's revision counts every write, but a query must wake only for the data it reads. So the store's change
+/// feed is read once, here, and revisions are recorded per topic. Recording starts with the first query.
 final class ChangeIndex: Sendable {
-    /// What an answer is made of. Names of services and nodes are in lower case.
+    /// Data that a response depends on. Service and node names are lowercase.
     enum Topic: Hashable, Sendable {
         /// The names of the services, and their tags.
         case services(Namespace)
         /// The instances of one service with their checks.
         case service(Namespace, String)
-        /// All nodes that somebody has registered.
+        /// All registered nodes.
         case nodes(Namespace)
-        /// One of them: where it is, and its own checks.
+        /// One node's address and its own checks.
         case node(Namespace, String)
-        /// What runs on a node, with the checks.
+        /// The instances on one node, with their checks.
         case instances(Namespace, onNode: String)
         /// All instances and checks.
         case everything(Namespace)
@@ -26,8 +25,8 @@ final class ChangeIndex: Sendable {
         case keys(Namespace, ArraySlice<UInt8>)
     }
 
-    /// Topics remembered at once. Beyond that the older half is forgotten: who waits for one of those is answered once
-    /// without need.
+    /// The maximum number of topics tracked. Beyond it, the older half is evicted, and their clients may get one
+    /// unnecessary response.
     static let topicsMax = 131_072
 
     private static let endedMax = 65_536
@@ -38,9 +37,9 @@ final class ChangeIndex: Sendable {
     }
 
     fileprivate struct State {
-        /// The revision of the store through which changes are noted.
+        /// The store revision up to which changes have been processed.
         var position: Int64
-        /// That of every topic that is not remembered.
+        /// The revision assumed for every topic that is not in `last`.
         var floor: Int64
         var last: [Topic: Int64] = [:]
         var numbers = AnswerNumbers()
@@ -49,24 +48,24 @@ final class ChangeIndex: Sendable {
         var waiters: [UInt64: Waiter] = [:]
         var waiting: [Topic: Set<UInt64>] = [:]
         var nextWaiter: UInt64 = 0
-        /// Requests that were refused since too many waited.
+        /// The number of blocking queries rejected because of the limit.
         var refused = 0
-        /// Heartbeats and sessions that are over, for `takeEnded`.
+        /// Deleted or expired heartbeat entries and sessions, for `takeEnded`.
         var ended: [Entry] = []
         var hasMissedSome = false
-        /// Whether services with active checks came, changed or went since somebody asked.
+        /// Whether a service with active checks has changed since the last call of `takeNewQuestions`.
         var hasNewQuestions = true
         var woken: [CheckedContinuation<Bool, Never>] = []
 
         func revision(of topics: [Topic]) -> Int64 {
-            // 0 means none to clients.
+            // Clients treat index 0 as unset.
             max(1, topics.map { last[$0] ?? floor }.max() ?? floor)
         }
     }
 
     private let registry: Registry
     private let state: Mutex<State>
-    /// Requests that may wait at once; more are refused.
+    /// The maximum number of concurrent blocking queries. Further ones are rejected.
     let waitingMax: Int
     private let share: TenantShare
     let hash = AnswerHash()
@@ -86,10 +85,10 @@ final class ChangeIndex: Sendable {
         return slot
     }
 
-    /// Changes read from the store at once.
+    /// The number of changes read from the store per call.
     private static let changesPerRead = 256
 
-    /// Notes all that has happened until now, and wakes who has waited for it.
+    /// Processes all new changes in the store and wakes the affected queries.
     func follow() {
         let woken = state.withLock { state in
             while true {
@@ -109,7 +108,7 @@ final class ChangeIndex: Sendable {
         for continuation in woken { continuation.resume(returning: true) }
     }
 
-    /// The revision at which any of the topics has changed last, 1 at least.
+    /// Returns the last revision at which any of the topics changed, at least 1.
     func revision(of topics: [Topic]) -> Int64 {
         state.withLock { state in
             if !state.isAsked {
@@ -120,9 +119,9 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// The number of an answer that was made after a revision; nil when its topics have changed since.
+    /// Returns the index of a response that was built at `revision`; nil if its topics have changed since.
     ///
-    /// - Parameter isShared: whether to keep the answer for others who wait with the same question.
+    /// - Parameter isShared: Whether to cache the response for other clients with the same blocking query.
     func number(
         of answer: HTTPAnswer, to question: UInt64, madeOf topics: [Topic], unchangedSince revision: Int64,
         isShared: Bool
@@ -138,13 +137,13 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// What somebody else was answered who waits with the same question.
+    /// Returns the cached response to the same query at this revision, if there is one.
     func sharedAnswer(to question: UInt64, at revision: Int64) -> SharedAnswers.Known? {
         state.withLock { $0.shared.answer(to: question, at: revision) }
     }
 
-    /// Returns when one of the topics has changed after a revision, or the task is cancelled; false when there was no
-    /// room to wait.
+    /// Waits until one of the topics changes after `revision` or the task is cancelled. Returns false if there are too
+    /// many waiters.
     func wait(for topics: [Topic], after revision: Int64) async -> Bool {
         let id = state.withLock { state in
             state.nextWaiter += 1
@@ -153,7 +152,7 @@ final class ChangeIndex: Sendable {
         return await withTaskCancellationHandler {
             await withCheckedContinuation { (continuation: CheckedContinuation<Bool, Never>) in
                 let result = state.withLock { state -> Bool? in
-                    // A cancellation before this point found no waiter to wake, so it is looked at here.
+                    // An earlier cancellation found no waiter to resume, so check for it here.
                     if Task.isCancelled || state.revision(of: topics) > revision { return true }
                     guard state.waiters.count < waitingMax else {
                         state.refused += 1
@@ -169,8 +168,8 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// Heartbeats and sessions that have ended up to a revision, each once. `hasMissedSome`: there may be others, which
-    /// the feed has forgotten.
+    /// Removes and returns the heartbeat entries and sessions that were deleted or expired up to `position`. If
+    /// `hasMissedSome` is true, the list may be incomplete and the caller must scan the store.
     func takeEnded() -> (entries: [Entry], hasMissedSome: Bool, position: Int64) {
         state.withLock { state in
             defer { (state.ended, state.hasMissedSome) = ([], false) }
@@ -178,8 +177,8 @@ final class ChangeIndex: Sendable {
         }
     }
 
-    /// Whether the services with active checks are to be looked through: all at first, later only after a change of
-    /// such a one.
+    /// Returns whether the active checks must be reloaded: true at first, and after a service with active checks
+    /// changes.
     func takeNewQuestions() -> Bool {
         follow()
         return state.withLock { state in
@@ -211,7 +210,7 @@ extension ChangeIndex.State {
         return waiter.continuation
     }
 
-    /// Begins anew where nothing is known of what has happened: everybody looks again.
+    /// Resets the index after a gap in the change feed, and wakes all waiters.
     fileprivate mutating func restart(at revision: Int64) {
         position = revision
         floor = revision
@@ -242,7 +241,7 @@ extension ChangeIndex.State {
         if last.count > ChangeIndex.topicsMax { forget() }
     }
 
-    /// Keeps what has ended; beyond the bound everything is looked through instead.
+    /// Queues a deleted entry. If the queue is full, a full scan is requested instead.
     private mutating func end(_ entry: Entry) {
         if ended.count < ChangeIndex.endedMax { ended.append(entry) } else { hasMissedSome = true }
     }
@@ -260,7 +259,7 @@ extension ChangeIndex.State {
 }
 
 extension ChangeIndex {
-    /// What a change is to those who ask.
+    /// Returns the topics that a change affects.
     fileprivate static func topics(of change: Change) -> [Topic] {
         guard let kind = change.namespace.kind else { return [] }
         switch kind {
@@ -289,7 +288,7 @@ extension ChangeIndex {
             nodes.insert(ServiceRecord.node(of: entry).lowercased())
         }
         topics += nodes.map { .instances(change.namespace, onNode: $0) }
-        // An instance of another door has another node when it moves.
+        // An instance from another API changes its node when its host changes.
         if nodes.count > 1 { topics.append(.nodes(change.namespace)) }
         if before?.service != after?.service || before?.tags != after?.tags {
             topics.append(.services(change.namespace))
@@ -297,25 +296,25 @@ extension ChangeIndex {
         return topics
     }
 
-    /// The key and all folders that it is in.
+    /// Returns the topics for a key and all folders that contain it.
     private static func keyTopics(_ tenant: Namespace, _ key: ArraySlice<UInt8>) -> [Topic] {
         let slash = UInt8(ascii: "/")
         let folders = key.indices.filter { key[$0] == slash }.map { key[...$0] }
         return ([key[key.startIndex..<key.startIndex], key] + folders).map { .keys(tenant, $0) }
     }
 
-    /// The folder of all keys with a prefix.
+    /// Returns the deepest folder that contains all keys with a prefix.
     static func folder(ofPrefix prefix: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         prefix.lastIndex(of: UInt8(ascii: "/")).map { prefix[...$0] } ?? prefix[prefix.startIndex..<prefix.startIndex]
     }
 }
 
-/// What Consul's clients keep this node busy with.
+/// Statistics about blocking queries on this node.
 package struct ConsulCounts: Sendable {
-    /// Requests that wait for a change, and those that were refused since too many did.
+    /// The number of blocked queries. `refused` counts those rejected because of the limit.
     package let waiting: Int
     package let refused: Int
-    /// Things whose last change is remembered, and questions whose last answer is.
+    /// The number of topics tracked. `questions` is the number of queries whose last index is tracked.
     package let topics: Int
     package let questions: Int
 }

@@ -1,18 +1,18 @@
 import HTTPServer
 
-/// Answers since the last change that woke anybody. Many clients may wait with one question, and long lists are made
-/// once for all of them.
+/// Caches responses until the next change that wakes a waiter, so that a large list is built once for all clients with
+/// the same blocking query.
 struct SharedAnswers {
     struct Known {
-        /// That of what the answer is made of.
+        /// The revision of the response's topics.
         let revision: Int64
         let answer: HTTPAnswer
         let number: Int64
     }
 
-    /// Octets kept at once. What does not fit is made for each client.
+    /// The cache's size limit in bytes. Responses that do not fit are built for each client.
     static let octetsMax = 16 << 20
-    /// What an answer takes beside its body, fields and place included.
+    /// The estimated bytes per entry in addition to the body, including headers and the dictionary slot.
     static let overhead = 1_024
 
     private var known: [UInt64: Known] = [:]

@@ -2,19 +2,19 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What clients change of services, nodes and checks.
+/// Writes services, nodes and checks to the store.
 struct ConsulChanges: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
     let agent: ConsulAgent
     let registrants: CheckRegistrants
 
-    /// How often a change is made anew when somebody else was quicker.
+    /// The maximum number of attempts when a write conflicts with a concurrent one.
     private static let triesMax = 8
 
-    /// Whether a record is of a service or of a node, and where it lies.
+    /// The service or node that a check belongs to.
     enum Holder: Sendable {
-        /// With the store's id.
+        /// A service, identified by its ID in the store.
         case service(String)
         case node(String)
     }
@@ -29,8 +29,8 @@ struct ConsulChanges: Sendable {
     }
 
     /// - Parameters:
-    ///   - replacesChecks: whether checks go that the registration does not have.
-    ///   - keepsStatus: whether a check that is there keeps its status.
+    ///   - replacesChecks: Whether to remove existing checks that are not in the registration.
+    ///   - keepsStatus: Whether existing checks retain their status.
     func register(
         _ record: ServiceRecord, replacesChecks: Bool, keepsStatus: Bool = true, in namespace: Namespace
     ) async throws(APIError) {
@@ -49,11 +49,11 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// False when there is no such service.
+    /// Deregisters a service. Returns false if it does not exist.
     func deregister(node: String, id: String, in namespace: Namespace) async throws(APIError) -> Bool {
         let storeID = ServiceRecord.storeID(node: node, id: id)
         try await seek(storeID, in: namespace)
-        // What other doors have registered is known by its own id.
+        // Instances from other APIs have IDs without a node prefix.
         let entry = registry.entry(namespace: namespace, id: storeID) ?? foreign(id, on: node, in: namespace)
         guard let entry, let record = ServiceRecord(entry) else { return false }
         let beats = record.checks.filter { $0.ttl != nil }.map { check in
@@ -79,7 +79,7 @@ struct ConsulChanges: Sendable {
 
     // MARK: Checks
 
-    /// The service or node of this agent that has a check.
+    /// Returns the service or node of this agent that has the check.
     func holder(ofCheck id: String, in namespace: Namespace) -> Holder? {
         let key = CheckBeat.key(node: agent.node, check: id)
         if let beat = registry.entry(namespace: namespace.with(.consul), key: key).flatMap(CheckBeat.init) {
@@ -88,7 +88,7 @@ struct ConsulChanges: Sendable {
         func has(_ entry: Entry?) -> Bool {
             entry.flatMap { ServiceRecord($0) }?.checks.contains { $0.id == id } ?? false
         }
-        // Most are called after their service.
+        // Most check IDs contain their service's ID.
         if id.hasPrefix("service:") {
             let service = id.dropFirst("service:".count)
             for name in [service, service.lastIndex(of: ":").map { service[..<$0] }].compactMap({ $0 }) {
@@ -96,7 +96,8 @@ struct ConsulChanges: Sendable {
                 if has(registry.entry(namespace: namespace, id: storeID)) { return .service(storeID) }
             }
         }
-        // Reading all that is kept of each would take long, and who reports trouble does so all the time.
+        // Search the bytes before parsing: a critical TTL check has no heartbeat entry, so each of its updates gets
+        // here.
         let mark = JSONValue.string(id).serialized()
         let services = registry.instances(namespace: namespace).filter { entry in
             ServiceRecord.node(of: entry) == agent.node && entry.instance?.extra?.firstRange(of: mark) != nil
@@ -105,7 +106,7 @@ struct ConsulChanges: Sendable {
         return node(agent.node, in: namespace)?.checks.contains { $0.id == id } == true ? .node(agent.node) : nil
     }
 
-    /// Changes one check, which is there, and restarts its heartbeats.
+    /// Modifies an existing check and restarts its TTL.
     func edit(
         check id: String, in namespace: Namespace, by body: (inout Check) throws(APIError) -> Void
     ) async throws(APIError) {
@@ -138,7 +139,8 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// Adds a check to a service or node, in the place of one with its id, whose status stays; nil takes it away.
+    /// Adds or replaces a check of a service or node, retaining the status of the check it replaces. Nil removes the
+    /// check.
     func set(
         check: Check?, id: String, of holder: Holder, in namespace: Namespace
     ) async throws(APIError) {
@@ -178,7 +180,7 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// Takes a check away that the catalog has for a node; where there is none, nothing happens.
+    /// Removes a check from a node and from its services. Does nothing if it does not exist.
     func remove(check id: String, onNode node: String, in namespace: Namespace) async throws(APIError) {
         if self.node(node, in: namespace)?.checks.contains(where: { $0.id == id }) == true {
             try await set(check: nil, id: id, of: .node(node), in: namespace)
@@ -209,11 +211,11 @@ struct ConsulChanges: Sendable {
         registry.entry(namespace: namespace.with(.consul), key: NodeRecord.key(of: name)).flatMap { NodeRecord($0) }
     }
 
-    /// Writes what `body` makes of a node as it is, or of none; again when somebody else was quicker.
+    /// Passes the current node, or nil, to `body` and writes the result. Retries on a conflict.
     ///
     /// - Parameters:
-    ///   - beats: the checks whose TTL restarts.
-    ///   - reasserts: whether an unchanged record still counts as a write in a cluster. Check results do not.
+    ///   - beats: The checks whose TTL restarts.
+    ///   - reasserts: Whether an unchanged record still counts as a write in a cluster. Check results do not.
     func change(
         node name: String, in namespace: Namespace, beats: [String], reasserts: Bool = true,
         by body: (NodeRecord?) throws(APIError) -> NodeRecord
@@ -243,7 +245,7 @@ struct ConsulChanges: Sendable {
         if affectsServices { try await writeServices(ofNode: name, in: namespace) }
     }
 
-    /// Writes what runs on a node as it is, and with what the node says now.
+    /// Rewrites a node's services so that they reflect the node's current checks.
     private func writeServices(ofNode name: String, in namespace: Namespace) async throws(APIError) {
         for entry in registry.instances(namespace: namespace)
         where entry.instance?.origin == ServiceRecord.origin && ServiceRecord.node(of: entry) == name {
@@ -254,12 +256,12 @@ struct ConsulChanges: Sendable {
                     return known
                 }
             } catch  where error.status == .notFound {
-                // It went meanwhile.
+                // The service was deregistered in the meantime.
             }
         }
     }
 
-    /// Takes a node out of the catalog with all that runs on it.
+    /// Deregisters a node and all of its services.
     func deregister(node name: String, in namespace: Namespace) async throws(APIError) {
         let entries = registry.instances(namespace: namespace).filter { ServiceRecord.node(of: $0) == name }
         let beats = KeyRange(prefix: CheckBeat.key(node: name, check: ""))
@@ -273,9 +275,9 @@ struct ConsulChanges: Sendable {
 
     // MARK: Writing
 
-    /// Writes what `body` makes of a service as it is, or of none.
+    /// Passes the current service, or nil, to `body` and writes the result. Retries on a conflict.
     ///
-    /// - Parameter reasserts: whether an unchanged record still counts as a write in a cluster. Check results do not.
+    /// - Parameter reasserts: Whether an unchanged record still counts as a write in a cluster. Check results do not.
     private func change(
         _ holder: Holder, in namespace: Namespace, beats: [String], reasserts: Bool = true,
         by body: (ServiceRecord?) throws(APIError) -> ServiceRecord
@@ -294,7 +296,7 @@ struct ConsulChanges: Sendable {
             let key = registry.layout.primaryKey(service: record.name, id: storeID)
             let lease = Self.lease(from: known?.checks, to: record.checks)
             var intents: [Intent] = []
-            // Who only repeats what is there wakes nobody.
+            // Skip an unchanged registration, so that it wakes no blocking queries.
             if entry?.registration != registration || lease != .keep {
                 let condition = entry.map { Precondition.modRevision($0.modRevision) }
                 if let entry, entry.key != key {
@@ -315,14 +317,15 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// A service whose check is critical may have to go after a while; nothing else ends it.
+    /// Returns the lease that implements `DeregisterCriticalServiceAfter`. Nothing else makes a Consul service expire.
     private static func lease(from old: [Check]?, to new: [Check]) -> LeaseRequest {
         let after = new.deregisterAfter
         if let old, old.deregisterAfter == after { return .keep }
         return after.map { .own(milliseconds: $0) } ?? .permanent
     }
 
-    /// Begins the heartbeats of the checks that are named, and ends those of checks that are gone.
+    /// Returns the intents that restart the TTLs of the checks in `ids` and delete the heartbeat entries of removed
+    /// checks.
     func beats(
         _ ids: [String], node: String, service: String, from old: [Check], to new: [Check], in namespace: Namespace
     ) -> [Intent] {
@@ -337,7 +340,7 @@ struct ConsulChanges: Sendable {
             guard let after, after.isBeating else {
                 return known == nil ? nil : beat.intent(for: nil, in: namespace)
             }
-            // A heartbeat publishes nothing.
+            // A renewal publishes no change event.
             if let known, before?.ttl == after.ttl, before?.isBeating == true {
                 return .renew(namespace: known.namespace, key: key)
             }
@@ -360,7 +363,7 @@ struct ConsulChanges: Sendable {
         }
     }
 
-    /// Applies what `body` makes; again when somebody else was quicker.
+    /// Applies the intents that `body` returns, and calls it again on a conflict.
     func again(_ body: () throws(APIError) -> [Intent]) async throws(APIError) {
         for _ in 0..<Self.triesMax {
             let intents = try body()

@@ -2,12 +2,12 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What a key has beside its value. Most have nothing, and no entry for it.
+/// A KV key's flags and lock. Most keys have neither, and then no attributes entry is stored.
 struct KeyAttributes: Sendable {
     var flags: UInt64 = 0
-    /// How often somebody has taken the key.
+    /// How many times the lock has been acquired.
     var lockIndex: Int64 = 0
-    /// Who holds it.
+    /// The session that holds the lock.
     var session: String?
     private var entry: Entry?
 
@@ -32,7 +32,7 @@ struct KeyAttributes: Sendable {
         return .object(members)
     }
 
-    /// The changes that make these the attributes of a key, if nobody else has changed them since they were read.
+    /// Returns the intents that store these attributes, provided that they have not changed since they were read.
     func intents(_ key: [UInt8], in tenant: Namespace) -> [Intent] {
         let namespace = tenant.with(.consul)
         let condition = entry.map { Precondition.modRevision($0.modRevision) } ?? .absent

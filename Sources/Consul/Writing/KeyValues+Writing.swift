@@ -3,9 +3,9 @@ import JSON
 import RegistryStore
 
 extension KeyValues {
-    /// Octets of a value, as in Consul.
+    /// The maximum size of a value in bytes, as in Consul.
     private static let valueMax = 512 << 10
-    /// How often a change is made anew when somebody else was quicker.
+    /// The maximum number of attempts when a write conflicts with a concurrent one.
     private static let triesMax = 8
 
     func put(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
@@ -34,7 +34,7 @@ extension KeyValues {
             attributes.flags = flags ?? 0
             var condition: [Precondition] = []
             if let index {
-                // Looked at here: what the attributes ask for beside it is tried again, and this is not.
+                // Compare here too: a failed precondition is retried, but a `cas` mismatch must return false.
                 guard Int64(clamping: index) == entry(request)?.modRevision ?? 0 else { return nil }
                 condition = [index == 0 ? .absent : .modRevision(Int64(clamping: index))]
             }
@@ -47,7 +47,7 @@ extension KeyValues {
         }
     }
 
-    /// Nodes that gossip take writes each for itself: clients at two of them would both win.
+    /// Throws in a gossip cluster, where nodes accept writes independently and clients on two nodes could both win.
     func checkDecidesAlone() throws(APIError) {
         guard !decidesAlone else { return }
         throw APIError(
@@ -55,7 +55,7 @@ extension KeyValues {
             detail: "the nodes of a gossip cluster accept writes independently")
     }
 
-    /// False when somebody else holds the key.
+    /// Acquires the lock. Returns false if another session holds it.
     private func acquire(
         _ session: String, _ attributes: inout KeyAttributes, _ tenant: Namespace
     ) throws(APIError) -> Bool {
@@ -65,7 +65,7 @@ extension KeyValues {
         if attributes.session == session { return true }
         guard attributes.session == nil else { return false }
         attributes.session = session
-        // Whoever writes the store's keys by another way may have put any number there.
+        // Wrapping add, because an etcd client may have stored any number.
         attributes.lockIndex &+= 1
         return true
     }
@@ -111,8 +111,8 @@ extension KeyValues {
         ] + nothing.intents(Self.attributesKey(of: name), in: tenant)
     }
 
-    /// Applies what `body` makes, again when somebody else was quicker, and answers whether the change was made: not
-    /// when `body` gives nil.
+    /// Applies the intents that `body` returns, and calls it again on a conflict. Responds `false` if `body` returns
+    /// nil or all attempts conflict.
     private func again(
         _ tenant: Namespace, _ body: () throws(APIError) -> [Intent]?
     ) async throws(APIError) -> HTTPAnswer {
@@ -169,7 +169,7 @@ extension KeyValues {
         }
     }
 
-    /// Begins the time of a session anew.
+    /// Restarts a session's TTL.
     func renew(_ request: ConsulRequest) async throws(APIError) -> HTTPAnswer {
         let namespace = request.namespace.with(.consul)
         guard let session = session(request.name, request.namespace) else {
@@ -194,7 +194,7 @@ extension KeyValues {
         return .truth(true)
     }
 
-    /// Frees the keys of all sessions whose end nobody has noticed.
+    /// Releases the locks of sessions that no longer exist and whose expiry was missed.
     func letGoOfPastSessions() async throws(APIError) {
         for namespace in registry.namespaces() where namespace.kind == .consul {
             let tenant = namespace.with(.registrations)
@@ -210,7 +210,7 @@ extension KeyValues {
         return registry.range(namespace: tenant.with(.consul), lower: range.lower, upper: range.upper).entries
     }
 
-    /// Frees the keys that a session has held until its end, or deletes them where it was made so.
+    /// Releases the keys that an invalidated session held, or deletes them if its behavior is `delete`.
     func letGo(of session: Session, _ tenant: Namespace) async throws(APIError) {
         for entry in allAttributes(tenant) where KeyAttributes(entry).session == session.id {
             guard let name = Self.name(ofAttributes: entry.key) else { continue }

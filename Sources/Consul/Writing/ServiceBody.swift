@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Services and nodes as clients register them.
+/// Parsing of service and node registration bodies.
 extension ServiceRecord {
     static func members(of body: [UInt8]) throws(APIError) -> JSONMembers {
         try JSONMembers(
@@ -11,8 +11,8 @@ extension ServiceRecord {
     }
 
     /// - Parameters:
-    ///   - nameMember: `Name` at an agent, `Service` in the catalog.
-    ///   - node: where it runs.
+    ///   - nameMember: The field with the service name: `Name` in the agent API, `Service` in the catalog API.
+    ///   - node: The node that the service runs on.
     init(_ body: JSONMembers, nameMember: String, on node: NodeRecord) throws(APIError) {
         guard let name = try body.string(nameMember), !name.isEmpty else {
             throw APIError(.badRequest, "Missing service name", detail: "\(nameMember): missing or empty")
@@ -27,14 +27,14 @@ extension ServiceRecord {
         enableTagOverride = try body.bool("EnableTagOverride") ?? false
         if let weights = try body.object("Weights") {
             func weight(_ name: String) throws(APIError) -> Int {
-                // Consul's client for Go sends 0 where nothing was set.
+                // Consul's Go client sends 0 for an unset weight.
                 max(1, Int(try weights.integer(name, in: 0...65_535) ?? 1))
             }
             self.weights = Weights(passing: try weight("Passing"), warning: try weight("Warning"))
         }
     }
 
-    /// The checks of a registration at an agent: one as `Check`, several as `Checks`.
+    /// Reads the `Check` and `Checks` fields of an agent registration.
     mutating func readChecks(_ body: JSONMembers) throws(APIError) {
         let bodies = try Check.bodies(in: body)
         for (index, check) in bodies.enumerated() {
@@ -47,7 +47,7 @@ extension ServiceRecord {
 }
 
 extension NodeRecord {
-    /// The node of a registration in the catalog.
+    /// Reads the node of a catalog registration.
     init(_ body: JSONMembers) throws(APIError) {
         let (name, address) = (try body.string("Node") ?? "", try body.string("Address") ?? "")
         guard !name.isEmpty, !address.isEmpty else {

@@ -1,19 +1,20 @@
 import DNSWire
 import RegistryStore
 
-/// A and AAAA answers of registrations, as SkyDNS gives them.
+/// A and AAAA responses for registrations, compatible with SkyDNS.
 extension Resolver {
     static let addressTypes: Set<RRType> = [.a, .aaaa]
 
-    /// The addresses of the members given, at `owner`. `chain`: the names on the way here, folded, with the owner.
+    /// Returns the address records of `members` at `owner`. `chain` holds the lowercased names followed so far,
+    /// including the owner.
     ///
-    /// A CNAME stands alone (RFC 1034 section 3.6.2), so a host that is a name is one only when it is the single value
-    /// and `mayAlias`; of several members the addresses stand at the owner itself.
+    /// A CNAME cannot coexist with other data (RFC 1034 section 3.6.2). A host name therefore becomes a CNAME only if
+    /// it is the only value and `mayAlias` is true. Otherwise its addresses are flattened to the owner name.
     func addressSections(
         of members: [Member], owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], mayAlias: Bool,
         _ lookup: inout Lookup
     ) -> Sections {
-        // Of an additional section resolvers take only addresses, so hosts keep their own names there, as SkyDNS's.
+        // Resolvers use only addresses from the additional section, so hosts keep their own names there, as in SkyDNS.
         let isAsked = types == [lookup.type]
         let isAlias =
             mayAlias && (members.count == 1 || (!isAsked && members.allSatisfy { $0.registration.host.isName }))
@@ -24,7 +25,7 @@ extension Resolver {
         var isIncomplete = false
         var followed: Set<[UInt8]> = []
         for member in members {
-            // No message holds more, and hosts may be names of large sets.
+            // No message can hold more, and a host name may itself resolve to a large set.
             guard sections.answers.count < ViewTree.sampleMembers else {
                 lookup.isPartial = true
                 break
@@ -62,8 +63,8 @@ extension Resolver {
             if isIncomplete {
                 sections.end = knowsSome ? .notAsked : .unanswered
             } else if !knowsSome {
-                // Better one of the hosts, which the asker may find, than to deny all of them. Where one is known, A
-                // and AAAA may differ, and a CNAME for one of them would hide the other.
+                // Return a CNAME to one host, which the client may be able to resolve, instead of denying them all.
+                // Don't if any host is known: A and AAAA may differ, and a CNAME for one type would hide the other.
                 sections.end = mayAlias ? unsure.end : .notAsked
                 if mayAlias && isAsked {
                     sections.answers = [unsure.alias]
@@ -72,7 +73,7 @@ extension Resolver {
             }
         }
         if isIncomplete {
-            // The rest may be known again soon.
+            // Use a short TTL, because the missing addresses may be available again soon.
             for place in sections.answers.indices {
                 sections.answers[place].ttl = min(sections.answers[place].ttl, configuration.minTTL)
             }
@@ -80,7 +81,8 @@ extension Resolver {
         return sections
     }
 
-    /// The addresses at the end of an alias, at its owner instead, for as long as every record on the way holds.
+    /// Returns the addresses at the end of an alias chain, moved to the alias's owner name. Their TTL is the shortest
+    /// in the chain.
     private func addresses(
         in found: [PlainRecord], for alias: PlainRecord, types: Set<RRType>, _ lookup: inout Lookup
     ) -> [PlainRecord] {

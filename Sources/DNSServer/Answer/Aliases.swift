@@ -1,23 +1,24 @@
 import DNSWire
 import RegistryStore
 
-/// How a chain of aliases ends.
+/// The outcome of following an alias chain.
 enum ChainEnd {
-    /// At records.
+    /// The chain ends at records of the requested type.
     case records
-    /// At a name that is not there, or has no such records: the RCODE is that of the last name (RFC 6604 section 3).
-    /// The SOA of its zone goes with it (RFC 2308 section 2); nil when others have said so.
+    /// The last name does not exist or lacks the requested type, and determines the RCODE (RFC 6604 section 3). `zone`
+    /// supplies the SOA (RFC 2308 section 2); it is nil if the denial came from upstream.
     case denied(RCODE, zone: Int?)
-    /// At a name that other servers answer for: who asks is referred to them (RFC 1034 section 4.3.2, step 3b).
+    /// The last name is delegated, so the client gets a referral (RFC 1034 section 4.3.2, step 3b).
     case delegated(FileName)
-    /// Outside our zones, where nobody is asked, or at a name that is made only for who asks for it.
+    /// The last name was not resolved: it is external and not forwarded, or it is a synthesized name.
     case notAsked
-    /// Outside our zones, where nobody has answered, or in the registry's domain while its content is not known.
+    /// The last name is external and no upstream responded, or it belongs to the registry, which is not loaded yet.
     case unanswered
-    /// In a circle, or further than is followed.
+    /// The chain loops or is too long.
     case lost
 
-    /// Whether there may be records that we do not know of: never a reason for a denial, which would be kept.
+    /// Whether records may exist that we don't know of. Such an outcome must not produce a denial, which clients would
+    /// cache.
     var isUnsure: Bool {
         switch self {
         case .delegated, .notAsked, .unanswered: true
@@ -26,13 +27,13 @@ enum ChainEnd {
     }
 }
 
-/// Aliases: CNAMEs and DNAMEs of zone files, and registrations whose host is a name.
+/// Alias resolution: CNAMEs and DNAMEs in zone files, and registrations whose host is a name.
 extension Resolver {
-    /// CNAMEs in a chain at most.
+    /// The maximum number of CNAMEs in a chain.
     static let chainMax = 8
 
-    /// What the target of an alias has of some types, further aliases followed. `chain`: the names on the way here,
-    /// folded.
+    /// Resolves the target of an alias for `types`, following further aliases. `chain` holds the lowercased names
+    /// followed so far.
     func follow(
         _ target: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
@@ -45,7 +46,7 @@ extension Resolver {
         lookup.chainBudget -= 1
         lookup.dependsOnOthers = true
         if let from = chain.last { lookup.notes?.note(alias: from, to: folded) }
-        // Whether the name is there is for those to hear who may ask for it.
+        // Don't reveal whether a name of another tenant exists.
         guard domains.mayShow(folded, lookup.tenant) else { return Sections(end: .notAsked) }
         if !lookup.knowsRegistry, isOfRegistry(folded) {
             lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
@@ -61,7 +62,7 @@ extension Resolver {
         }
         guard let place = exact ?? coveringWildcard(folded) else {
             guard let zone else { return outside(target, types: types, &lookup) }
-            // Nobody knows what is in a file that cannot be read.
+            // The zone file could not be read, so the name may exist.
             guard zones.zones[zone]?.authority.isKnown ?? true else { return Sections(end: .unanswered) }
             if mayBeInUnreadSource(folded, lookup) {
                 lookup.validUntil = min(lookup.validUntil, lookup.now + Self.sampleMilliseconds)
@@ -74,7 +75,8 @@ extension Resolver {
         return sections
     }
 
-    /// A zone's alias and what its target has. It stays whatever comes of the target.
+    /// Returns a zone file's alias followed by the records of its target. The alias is included even if the target does
+    /// not resolve.
     func sections(
         of alias: PlainRecord, types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
@@ -87,17 +89,17 @@ extension Resolver {
         return sections
     }
 
-    // MARK: delegations and DNAMEs
+    // MARK: Delegations and DNAMEs
 
-    /// Where a folded name stops being answered from its zone's records. DS is answered above the cut (RFC 4035 section
-    /// 3.1.4.1).
+    /// Returns the delegation or DNAME that covers a lowercased name, if any. DS queries are answered from the parent
+    /// side of the cut (RFC 4035 section 3.1.4.1).
     func cut(above name: [UInt8], types: Set<RRType>, in zone: ServedZone) -> FileName? {
         guard let cut = zone.cut(above: name, table) else { return nil }
         return types == [.ds] && cut.node.nameLength == name.count ? nil : cut
     }
 
-    /// What is said of a name at or below a cut: a referral, or the DNAME, a CNAME made from it, and what the new name
-    /// has (RFC 6672 section 3.2).
+    /// Returns the response for a name at or below a cut: either a referral, or the DNAME, its synthesized CNAME and
+    /// the records of the new name (RFC 6672 section 3.2).
     func sections(
         beyond cut: FileName, of name: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
@@ -117,9 +119,9 @@ extension Resolver {
         return sections
     }
 
-    // MARK: names of others
+    // MARK: External names
 
-    /// What the forwarders have of a name outside our zones.
+    /// Returns the upstream records for a name outside our zones.
     private func outside(_ name: [UInt8], types: Set<RRType>, _ lookup: inout Lookup) -> Sections {
         var sections = Sections(end: .notAsked)
         for type in types.sorted(by: { $0.rawValue < $1.rawValue }) {
@@ -136,7 +138,8 @@ extension Resolver {
         return sections
     }
 
-    /// The answer of the forwarders, if it is known already; otherwise it is noted as missing.
+    /// Returns the upstream response if it has been fetched. Otherwise adds the question to `lookup.missing` and
+    /// returns nil.
     func external(_ name: [UInt8], _ type: RRType, _ lookup: inout Lookup) -> ExternalAnswer? {
         guard configuration.forwards, TreeName.labelCount(name) >= configuration.ndots else { return nil }
         let question = ExternalQuestion(name: name, type: type)
@@ -150,9 +153,9 @@ extension Resolver {
             owner: record.owner, type: record.type, ttl: record.ttl, data: PlainRecord.data(record.type, record.rdata))
     }
 
-    // MARK: registrations
+    // MARK: Registrations
 
-    /// The CNAME record of a value whose host is a name; nil for addresses, and for hosts that are no names.
+    /// Returns the CNAME for a registration whose host is a name, or nil if the host is an address or not a valid name.
     func aliasRecord(of member: Member, owner: [UInt8]) -> PlainRecord? {
         guard case .name(let text) = member.registration.host, let target = TreeName.make(text: text),
             !TreeName.endsInNumber(target)
@@ -177,8 +180,8 @@ extension Resolver {
         return Sections(answers: [alias])
     }
 
-    /// Whether a registration is no alias that leads to nothing but this: SkyDNS has NODATA for hosts of its domain
-    /// that lack what is asked for, and for circles.
+    /// Whether to omit a registration's CNAME when its chain ends this way. SkyDNS returns NODATA for loops and for
+    /// hosts in its own domain that lack the requested type.
     func isHidden(_ end: ChainEnd) -> Bool {
         switch end {
         case .denied(_, let zone): zone.flatMap { zones.zones[$0] }?.authority.isDomain ?? false
@@ -187,14 +190,14 @@ extension Resolver {
         }
     }
 
-    /// The single value of a name that has no data of the question's type itself: the CNAME and what its host has.
+    /// Returns the CNAME and the target's records for a name whose only registration has no data of the queried type.
     func aliasSections(
         of member: Member, owner: [UInt8], chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
         guard let alias = aliasRecord(of: member, owner: owner), let target = alias.target else { return Sections() }
         let folded = TreeName.folded(target)
-        // A value with data of its own is a service, and what it does not say does not exist (SkyDNS); one that is
-        // nothing but a foreign name stands for all that name has.
+        // As in SkyDNS, a registration with its own data is a service and has no other types. One that holds only an
+        // external name is an alias for all types.
         let registration = member.registration
         let isService = registration.port != 0 || registration.mail || !registration.text.isEmpty
         guard !isService || zone(of: folded) != nil || place(of: folded, for: lookup.tenant) != nil else {
@@ -202,7 +205,7 @@ extension Resolver {
         }
         var sections = follow(target, types: [lookup.type], chain: chain, &lookup)
         if sections.answers.isEmpty, isHidden(sections.end) {
-            // Of these types a host that exists is shown.
+            // For these query types, return the CNAME as long as the host exists.
             guard case .denied(.noError, _) = sections.end else { return Sections() }
         }
         lookup.notes?.use(member)

@@ -1,10 +1,11 @@
 import DNSWire
 import RegistryStore
 
-/// What is rare: composing, refusing, malformed queries. SAFETY: the invariants on top of `AnswerEngine` hold here.
+/// The slow path: composing responses, refusals and malformed queries. SAFETY: the invariants documented on
+/// `AnswerEngine` apply.
 extension AnswerEngine {
-    /// Composes the answer to the question whose folded name lies in the scratch. `externals`: what the forwarders have
-    /// said, on the second try. `notes`: for who asks why.
+    /// Composes the response for the lowercased name in the scratch buffer. `externals` holds upstream responses when a
+    /// deferred query is retried. `notes` collects an explanation, if requested.
     @inline(never)
     mutating func cold(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
@@ -35,7 +36,7 @@ extension AnswerEngine {
         return -1
     }
 
-    /// Writes an answer that is not kept.
+    /// Writes a response without caching it.
     private mutating func write(
         _ answer: ComposedAnswer, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
         _ capacity: Int, _ limit: Int
@@ -46,7 +47,7 @@ extension AnswerEngine {
         return length
     }
 
-    /// The second try of a question whose external parts are known now. Same results as `answer`.
+    /// Retries a deferred query with the upstream responses it needed. Returns the same values as `answer`.
     mutating func answer(
         _ query: UnsafeRawPointer, length: Int, externals: [ExternalQuestion: ExternalAnswer],
         out: UnsafeMutableRawPointer, capacity: Int, transport: Transport, client: ClientAddress
@@ -64,8 +65,8 @@ extension AnswerEngine {
         return unsafe cold(parsed, query, length, out, capacity, limit, externals: externals)
     }
 
-    /// Answers as `answer` does over TCP, but composes anew what is published, so that `notes` hears of it. The notes
-    /// say who asks: a tenant, from wherever.
+    /// Answers like `answer` over TCP, but bypasses the response cache so that `notes` records every step. Access is
+    /// checked against the tenant in `notes`, not a client address.
     mutating func explain(
         _ query: UnsafeRawPointer, length: Int, externals: [ExternalQuestion: ExternalAnswer],
         out: UnsafeMutableRawPointer, capacity: Int, notes: AnswerNotes
@@ -87,7 +88,7 @@ extension AnswerEngine {
         return unsafe cold(parsed, query, length, out, capacity, 65_535, externals: externals, notes: notes)
     }
 
-    /// Questions for all types; malformed queries, and opcodes and EDNS versions we do not have.
+    /// Handles ANY queries, malformed queries, and unsupported opcodes and EDNS versions.
     @inline(never)
     mutating func unusual(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
@@ -102,7 +103,7 @@ extension AnswerEngine {
         }
     }
 
-    /// Answers a question for all types.
+    /// Answers an ANY query.
     private mutating func answerSome(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
         _ capacity: Int, _ transport: Transport, _ client: ClientAddress,
@@ -115,7 +116,8 @@ extension AnswerEngine {
         let written: Int
         if !isAllowed {
             written = unsafe refuse(parsed, query, length, out, capacity)
-            // Names of others are refused by whoever forwards them, who leaves these flags alone.
+            // The forwarder does not clear the flags when it refuses an external name, and this refusal must look the
+            // same.
             if forwards { return written }
         } else if externals.isEmpty {
             written = unsafe answerName(parsed, hash, query, length, out, capacity, limit, client: client)
@@ -123,14 +125,14 @@ extension AnswerEngine {
             written = unsafe cold(parsed, query, length, out, capacity, limit, externals: externals)
         }
         if written > 3 {
-            // No recursion is done for them: RD and RA are clear, as SkyDNS has them.
+            // ANY queries get no recursion, so clear RD and RA as SkyDNS does.
             let flags = unsafe out.loadUnaligned(fromByteOffset: 2, as: UInt16.self)
             unsafe out.storeBytes(of: flags & UInt16(0xFE7F).bigEndian, toByteOffset: 2, as: UInt16.self)
         }
         return written
     }
 
-    /// Classes other than IN: CHAOS names, and REFUSED.
+    /// Handles classes other than IN: answers the known CHAOS names and refuses the rest.
     @inline(never)
     mutating func special(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
@@ -147,8 +149,8 @@ extension AnswerEngine {
         return unsafe failure(.refused, .notSupported, parsed, query, length, out, capacity)
     }
 
-    /// Refuses a question for a domain that is not for its client, in the words that a name which is nobody's here gets
-    /// from those who do not forward for him.
+    /// Refuses a query for a domain that the client may not access. The response is the same as for an external name
+    /// that the client may not have forwarded.
     mutating func refuse(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer, _ capacity: Int
     ) -> Int {
@@ -157,7 +159,7 @@ extension AnswerEngine {
             recursionAvailable: forwards)
     }
 
-    /// An answer that is only an RCODE.
+    /// Writes an error response with no records.
     mutating func failure(
         _ rcode: RCODE, _ extended: ExtendedErrorCode?, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int,
         _ out: UnsafeMutableRawPointer, _ capacity: Int, recursionAvailable: Bool = false

@@ -1,9 +1,9 @@
 import DNSWire
 import RegistryStore
 
-/// Copies answers out. SAFETY: the invariants on top of `AnswerEngine` hold here.
+/// Writes responses to the output buffer. SAFETY: the invariants documented on `AnswerEngine` apply.
 extension AnswerEngine {
-    /// Copies an answer behind the question and fills in its TTLs.
+    /// Copies a composed response after the question section and fills in its TTLs.
     @inline(__always)
     mutating func write(
         _ block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
@@ -36,7 +36,7 @@ extension AnswerEngine {
         return unsafe finish(parsed, out, base &+ bytes)
     }
 
-    /// The same from a `SoleRegistration`, whose name is the question's and lies folded in the scratch.
+    /// Writes the response for a `SoleRegistration`. The lowercased query name must be in the scratch buffer.
     @inline(__always)
     private mutating func write(
         sole block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
@@ -51,7 +51,8 @@ extension AnswerEngine {
         }
         unsafe NameHash.copyRoughly(query, base, to: out)
         let ttl = UInt64(min(block.soleTTL, secondsLeft(block.deadlineSlot)))
-        // A pointer to where the name stands, type, class IN, the TTL; what is too long is written over.
+        // Each record starts with a name pointer, the type, class IN and the TTL. Later stores overwrite the excess
+        // bytes.
         var owner: UInt64 = 0xC00C
         if isService {
             unsafe store(owner << 48 | 0x0021_0001_0000 | ttl >> 16, out, base)
@@ -69,7 +70,7 @@ extension AnswerEngine {
         return unsafe finish(parsed, out, end)
     }
 
-    /// The same record by record: where they do not fit, or may have to be marked.
+    /// Expands a `SoleRegistration` into records, for responses that may need truncation or a Stale Answer code.
     @inline(never)
     private mutating func writeRecords(
         of block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
@@ -80,7 +81,7 @@ extension AnswerEngine {
         return unsafe writeOther(records, parsed, query, out, capacity, limit)
     }
 
-    /// The same for answers of which more than their TTLs changes, or which may have to be cut.
+    /// Writes a response that needs more than new TTLs, or that may need truncation.
     @inline(never)
     private mutating func writeOther(
         _ block: AnswerBlock, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer,
@@ -143,8 +144,8 @@ extension AnswerEngine {
         return preserves ? unsafe marked(block, parsed, out, length, min(limit, capacity &- 64)) : length
     }
 
-    /// Says in the OPT record that an answer is made only of what preservation keeps (RFC 8914 section 4.4, Stale
-    /// Answer), where there is room for it. Its TTLs are bounded by the leases themselves.
+    /// Adds the Stale Answer code (RFC 8914 section 4.4) if all answers come from expired, preserved leases and there
+    /// is room. The leases already limit the TTLs.
     @inline(never)
     private mutating func marked(
         _ block: AnswerBlock, _ parsed: ParsedQuery, _ out: UnsafeMutableRawPointer, _ length: Int, _ limit: Int
@@ -155,7 +156,7 @@ extension AnswerEngine {
         }
         counters.preserved &+= 1
         guard parsed.hasEDNS, length &+ 6 <= limit else { return length }
-        // The OPT record is the last, without options so far: the length of its data comes at its end.
+        // The OPT record is last and has no options yet, so its RDLENGTH is the final two bytes.
         let option =
             UInt64(6) << 48 | UInt64(EDNSOptionCode.extendedError.rawValue) << 32 | UInt64(2) << 16
             | UInt64(ExtendedErrorCode.staleAnswer.rawValue)
@@ -163,7 +164,7 @@ extension AnswerEngine {
         return length &+ 6
     }
 
-    /// Copies the records of a turn, as far as they are among the first `bytes` octets.
+    /// Copies the rotated records, stopping at `bytes` bytes of the body.
     private mutating func copy(
         _ turn: Turn, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ bytes: Int
     ) {
@@ -176,17 +177,17 @@ extension AnswerEngine {
         }
     }
 
-    /// Seconds a record may be cached: its own TTL, not beyond its lease.
+    /// Returns a record's TTL in seconds, limited by its remaining lease.
     @inline(__always)
     private func remaining(_ block: AnswerBlock, _ record: Int) -> UInt32 {
         min(block.ttl(record), secondsLeft(block.deadlineSlot(record)))
     }
 
-    /// Seconds that an answer may be cached which rests on the lease of a slot.
+    /// Returns the longest TTL, in seconds, that the lease in `slot` allows.
     @inline(__always)
     private func secondsLeft(_ slot: UInt32) -> UInt32 { seconds(deadlines.answerMilliseconds(slot, now: now)) }
 
-    /// `Int64.max`: nothing bounds it.
+    /// Converts milliseconds to a TTL, rounding up. `Int64.max` means unlimited.
     @inline(__always)
     private func seconds(_ left: Int64) -> UInt32 {
         if left >= Int64(ttlMax) &* 1000 { return ttlMax }
@@ -196,7 +197,7 @@ extension AnswerEngine {
     private mutating func writeTTLs(
         _ block: AnswerBlock, _ body: UnsafeMutableRawPointer, _ answers: Int, _ turn: Turn
     ) {
-        // When all are there, it does not matter in which order they are looked at.
+        // The order is irrelevant when all records are included.
         let isWhole = answers == block.answerCount
         guard block.flags & AnswerBlock.Flag.uniformTTL != 0 else {
             for place in 0..<answers {
@@ -220,28 +221,28 @@ extension AnswerEngine {
         }
     }
 
-    /// Takes the seconds that an answer of others has been kept off its TTLs. All its records are there.
+    /// Subtracts the time spent in the cache from the TTLs of a forwarded response. The response must not be truncated.
     private mutating func countDown(_ block: AnswerBlock, _ body: UnsafeMutableRawPointer, _ seconds: UInt32) {
         for record in 0..<(block.answerCount &+ block.authorityCount) {
-            // Those that take turns are equally long: the places of their TTLs are the same ones.
+            // Rotated records all have the same length, so their TTL offsets do not move.
             let ttl = block.ttl(record)
             unsafe store(ttl &- min(ttl, seconds), body, block.ttlOffset(record))
         }
     }
 
-    /// Answers a question for a name of others with what the cache holds, as `DeferredAnswers` would; 0 when it has to.
+    /// Answers a query for an external name from the forward cache. Returns 0 if `DeferredAnswers` must handle it.
     @inline(never)
     mutating func answerKept(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer, _ capacity: Int,
         _ limit: Int, client: ClientAddress
     ) -> Int {
-        // Registrations may have reverse names, and answers for all types have other flags.
+        // A PTR query may match a registration, and ANY responses use different flags.
         guard forwards, parsed.disposition == .answer, parsed.qtype != .ptr,
             !keptAnswers.isTooShort(labels: parsed.labelCount, parsed.qtype)
         else { return 0 }
         if !kept.isInside { kept.enter(keptAnswers) }
         guard kept.allows(client) else { return 0 }
-        // The flags stand where the zeros behind the name begin.
+        // The cache key is the name followed by a flags byte, which temporarily replaces the first padding byte.
         let end = name &+ parsed.nameLength
         unsafe scratch.store(
             QuestionKey.flags(dnssecOK: parsed.dnssecOK, checkingDisabled: parsed.checkingDisabled), at: end)
@@ -255,13 +256,14 @@ extension AnswerEngine {
         kept.noteAnswer()
         KeptAnswers.noteUse(of: node)
         let length = unsafe write(block, parsed, query, out, capacity, limit)
-        // These are counted by the forwarder.
+        // The forwarder's metrics count this response.
         counters.answered &-= 1
         return length
     }
 
-    /// The records behind the answers: their TTLs, the turn of the additional ones, and the pointers of their owner
-    /// names to targets that a turn of the answers has moved. `Compose.swift` sees to it that pointers reach those.
+    /// Finishes the authority and additional records: sets their TTLs, rotates the additional ones, and updates owner
+    /// name pointers to targets that the answer rotation moved. `Compose.swift` ensures that those targets stay within
+    /// pointer range.
     private mutating func finishOthers(
         _ block: AnswerBlock, _ source: UnsafeRawPointer, _ body: UnsafeMutableRawPointer, _ base: Int, _ turn: Turn,
         _ authorities: Int, _ additionals: Int
@@ -292,7 +294,7 @@ extension AnswerEngine {
         unsafe out.storeBytes(of: number.bigEndian, toByteOffset: offset, as: Number.self)
     }
 
-    /// NXDOMAIN or NODATA with the zone's SOA.
+    /// Writes NXDOMAIN or NODATA with the zone's SOA.
     mutating func negative(
         _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ out: UnsafeMutableRawPointer, _ capacity: Int, _ limit: Int,
         zone: Int, rcode: RCODE
@@ -321,14 +323,14 @@ extension AnswerEngine {
         return unsafe finish(parsed, out, base &+ (fits ? bytes : 0))
     }
 
-    /// Header of an answer: QR, the query's opcode, RD and CD, `bits` AA and TC, RA when we forward.
+    /// Writes the response header. `bits` holds AA and TC. RA is set if forwarding is enabled.
     @inline(__always)
     private func header(
         _ out: UnsafeMutableRawPointer, _ query: UnsafeRawPointer, rcode: UInt8, bits: UInt8, _ answers: Int,
         _ authorities: Int, _ additionals: Int
     ) {
         let asked = unsafe UInt32(bigEndian: query.loadUnaligned(as: UInt32.self))
-        // The id, the opcode, RD and CD are the question's.
+        // Copy the ID, opcode, RD and CD from the query.
         let flags = asked & 0xffff_7910 | 0x8000 | UInt32(bits) << 8 | (forwards ? 0x80 : 0) | UInt32(rcode)
         let first = UInt64(flags) << 32 | 1 << 16 | UInt64(truncatingIfNeeded: answers)
         let second = UInt32(truncatingIfNeeded: authorities) << 16 | UInt32(truncatingIfNeeded: additionals)
@@ -336,7 +338,8 @@ extension AnswerEngine {
         unsafe out.storeBytes(of: second.bigEndian, toByteOffset: 8, as: UInt32.self)
     }
 
-    /// OPT for a query that had one (RFC 6891 section 6.1.1): the header's additional count includes it already.
+    /// Appends an OPT record if the query had one (RFC 6891 section 6.1.1). The header's ARCOUNT must already include
+    /// it.
     @inline(__always)
     private func finish(_ parsed: ParsedQuery, _ out: UnsafeMutableRawPointer, _ length: Int) -> Int {
         guard parsed.hasEDNS else { return length }

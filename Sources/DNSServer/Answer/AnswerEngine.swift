@@ -2,15 +2,14 @@ import CDatagram
 import DNSWire
 import RegistryStore
 
-/// Question bytes in, answer bytes out: the hot path of one thread.
-///
-/// SAFETY: the invariants of this file: the query has `length` octets and 64 readable octets of slack behind them; the
-/// output has `capacity` octets, at least 64 more than any `limit` the caller gives. Published answers are read only
-/// between `enter` and `leave`; those of others from `KeptAnswersReader.enter` on. Every length used for copying is
-/// checked against the room computed from `limit`.
+/// Turns query bytes into response bytes. This is the hot path, and each thread has its own engine.
+/// SAFETY: the query has `length` bytes followed by 64 readable bytes of padding. The output has `capacity` bytes, at
+/// least 64 more than any `limit` the caller passes. Published responses are read only between `enter` and `leave`, and
+/// forwarded ones only after `KeptAnswersReader.enter`. Every copy length is checked against the space computed from
+/// `limit`.
 @safe
 struct AnswerEngine: ~Copyable {
-    /// Why a question could not be answered at once.
+    /// The reason a query cannot be answered immediately.
     enum Deferral {
         case forward
         case external(Set<ExternalQuestion>)
@@ -29,54 +28,54 @@ struct AnswerEngine: ~Copyable {
 
     let view: DNSView
     let table: NameTable
-    /// Of names that are made when asked.
+    /// The table of synthesized names.
     private let askedTable: NameTable
     let deadlines: LeaseDeadlines
     let reader: Int
-    /// Loaded anew in each epoch.
+    /// Reloaded in each epoch.
     var zones: ZoneReader
     let scratch: RawBlock
-    /// Where the folded name of the query being answered begins in the scratch.
+    /// The offset in `scratch` of the current query's lowercased name.
     var name = 0
     var random: UInt64
     let stubs: StubMatcher?
-    /// What other servers have said and the cache holds.
+    /// The cached upstream responses.
     let keptAnswers: KeptAnswers
-    /// Its table, so that no reference to either is counted for a question.
+    /// The table of `keptAnswers`, stored separately to avoid reference counting on each query.
     let keptTable: NameTable
     var kept: KeptAnswersReader
     let udpSizes: UDPSizes
-    /// Whether names of others are forwarded.
+    /// Whether external names are forwarded.
     private(set) var forwards: Bool
-    /// Whether addresses of others take turns (round robin); those of registrations say so themselves.
+    /// Whether forwarded addresses are rotated (round robin). Local responses have their own flag for this.
     private(set) var turnsAddresses: Bool
-    /// Whether some domains are for some clients alone.
+    /// Whether any domain is restricted to certain clients.
     private let isGuarded: Bool
     let version: [UInt8]
     /// How many names a query may visit before it is deferred as slow; nil for no limit.
     var stepBudget: Int?
     var deferral: Deferral?
     var counters = EngineCounters()
-    /// Time of the batch: monotonic milliseconds and Unix seconds.
+    /// The time of the current batch in monotonic milliseconds.
     var now: Int64 = 0
-    /// Above every TTL of an answer, in seconds: bounded while the store behind the registry cannot be followed.
+    /// The upper limit for all TTLs, in seconds. It is lowered while the registry's backing store is unreachable.
     var ttlMax = UInt32.max
     var unixSeconds: Int64 = 0
-    /// Whether answers may rest on leases that are over and preserved.
+    /// Whether any expired leases are being preserved.
     var preserves = false
-    /// Whether the registry's names may be answered without asking the view.
+    /// Whether the registry is known to be current, so that its cached responses may be served.
     private var isVouchedFor = true
-    /// Whether a question can be answered with what is published at its name and no look at anything else: nobody is
-    /// shut out, there are no stub zones, and no lease is preserved.
+    /// Whether a cached response can be served with no further checks: there are no client restrictions, stub zones or
+    /// preserved leases.
     private var isSimple = false
     private var hasStubs = false
     private var clients: ClientLists
-    /// Which configuration of the view `forwards` and `clients` are of.
+    /// The version of the view's configuration that `forwards` and `clients` were copied from.
     private var configurationCount: UInt64
-    /// Who asked the question being answered; known where `isGuarded`.
+    /// The client of the current query. Set only if `isGuarded`.
     var client = ClientAddress(octets: [])
 
-    /// nil when the view has no place for another reader.
+    /// Returns nil if the view has no free reader slot.
     init?(
         view: DNSView, deadlines: LeaseDeadlines, stubs: StubMatcher?, kept: KeptAnswers = KeptAnswers(ndots: 0),
         udpSizes: UDPSizes, version: String
@@ -93,7 +92,7 @@ struct AnswerEngine: ~Copyable {
         keptTable = kept.table
         isGuarded = unsafe view.guarded != nil
         configurationCount = view.configurationCount
-        // Lists of its own, so that threads which count references to them do not wait for each other.
+        // Copy the lists so that threads don't contend on their reference counts.
         clients = view.domains.clients.copy
         self.udpSizes = UDPSizes(
             others: udpSizes.others, near: udpSizes.near, nearNetworks: udpSizes.nearNetworks.map { $0 })
@@ -107,7 +106,7 @@ struct AnswerEngine: ~Copyable {
 
     deinit { unsafe scratch.free() }
 
-    /// Before a batch of questions.
+    /// Enters an epoch. Call this before each batch of queries.
     mutating func enter(now: Int64, unixSeconds: Int64) {
         self.now = now
         ttlMax = deadlines.answerSecondsMax
@@ -123,23 +122,23 @@ struct AnswerEngine: ~Copyable {
 
     @inline(never)
     private mutating func takeConfiguration() {
-        // The number first: a change in between is looked at again.
+        // Read the version first, so that a concurrent change triggers another reload.
         configurationCount = view.configurationCount
         clients = view.domains.clients.copy
         forwards = view.configuration.forwards
         turnsAddresses = view.configuration.roundRobin
     }
 
-    /// After a batch.
+    /// Leaves the epoch. Call this after each batch.
     mutating func leave() {
         view.epochs.leave(reader)
         kept.leave(keptAnswers)
     }
 
-    // MARK: looking ahead
+    // MARK: Prefetching
 
-    /// Scratch of one slot: the folded name with the zeros behind it, its hash, the parsed query, and where the answers
-    /// of the name probably begin.
+    /// The size of one scratch slot. It holds the zero-padded lowercased name, its hash, the parsed query and the
+    /// likely address of the name's first response.
     static let slotStride = 320
     private static let hashOffset = 272
     private static let parsedOffset = 280
@@ -152,11 +151,11 @@ struct AnswerEngine: ~Copyable {
         unsafe scratch.pointer(at: offset, count: Self.hashOffset)
     }
 
-    /// The folded name of the query being answered.
+    /// The lowercased name of the current query.
     @inline(__always)
     var foldedBytes: UnsafeRawPointer { unsafe UnsafeRawPointer(nameBuffer(at: name)) }
 
-    /// Parses the query of a slot (below 64), hashes its name and asks for the cache line the search begins at.
+    /// Parses a query into `slot` (below 64), hashes its name and prefetches its hash table bucket.
     mutating func prepare(_ slot: Int, _ query: UnsafeRawPointer, length: Int) {
         let base = slot &* Self.slotStride
         let parsed = unsafe QueryParser.parse(
@@ -168,7 +167,7 @@ struct AnswerEngine: ~Copyable {
         unsafe cdatagram_prefetch(table.prefetchAddress(hash))
     }
 
-    /// Asks for the memory that the first `count` prepared queries will need, one dependent step after the other.
+    /// Prefetches the memory for the first `count` prepared queries, one level of pointers at a time.
     func lookAhead(_ count: Int) {
         guard count > 1 else { return }
         for slot in 0..<count {
@@ -188,7 +187,7 @@ struct AnswerEngine: ~Copyable {
         for slot in 0..<count {
             let answers = unsafe scratch.load(slot &* Self.slotStride &+ Self.answersOffset, as: UInt.self)
             guard answers != 0 else { continue }
-            // That of another type: the one asked for comes after it.
+            // If the first block is for another type, prefetch the next one.
             let first = unsafe AnswerBlock(address: answers)
             let parsed = unsafe scratch.load(slot &* Self.slotStride &+ Self.parsedOffset, as: ParsedQuery.self)
             if first.type != parsed.qtype.rawValue { prefetch(first.next) }
@@ -207,9 +206,10 @@ struct AnswerEngine: ~Copyable {
         unsafe scratch.load(slot &* Self.slotStride &+ Self.hashOffset, as: UInt64.self)
     }
 
-    // MARK: answering
+    // MARK: Answering
 
-    /// Answers one query into `out`. Returns the answer's length, 0 to stay silent, -1 when `deferral` says what to do.
+    /// Answers one query into `out`. Returns the response length, 0 to send nothing, or -1 if the query is deferred
+    /// (see `deferral`).
     mutating func answer(
         _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int, transport: Transport,
         client: ClientAddress
@@ -219,7 +219,7 @@ struct AnswerEngine: ~Copyable {
             0, query, length: length, out: out, capacity: capacity, transport: transport, client: client)
     }
 
-    /// As `answer`, for a slot that was prepared with the same query. Few questions need to know their client.
+    /// Like `answer`, for a query already passed to `prepare`. `client` is lazy because few queries need it.
     mutating func answerPrepared(
         _ slot: Int, _ query: UnsafeRawPointer, length: Int, out: UnsafeMutableRawPointer, capacity: Int,
         transport: Transport, client: @autoclosure () -> ClientAddress
@@ -236,7 +236,7 @@ struct AnswerEngine: ~Copyable {
         return unsafe answerOther(slot, parsed, query, length, out, capacity, transport, client())
     }
 
-    /// The published answer to a question whose folded name lies in the scratch, if it still holds.
+    /// Returns the cached response for the name in the scratch buffer, if it is still valid.
     @inline(__always)
     private mutating func published(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
         let folded = unsafe foldedBytes
@@ -244,7 +244,7 @@ struct AnswerEngine: ~Copyable {
         return published(at: node, parsed.qtype)
     }
 
-    /// The answer for a type that is published at a name, if it still holds.
+    /// Returns the cached response for `type` at `node`, if it is still valid.
     @inline(__always)
     mutating func published(at node: NameNode, _ type: RRType, isKept: Bool = false) -> AnswerBlock? {
         var address = node.answers
@@ -261,7 +261,7 @@ struct AnswerEngine: ~Copyable {
         return nil
     }
 
-    /// Any question, whoever asks, and whatever is wrong with it.
+    /// Handles every query that the fast path does not, including malformed and refused ones.
     @inline(never)
     private mutating func answerOther(
         _ slot: Int, _ parsed: ParsedQuery, _ query: UnsafeRawPointer, _ length: Int, _ out: UnsafeMutableRawPointer,
@@ -281,7 +281,7 @@ struct AnswerEngine: ~Copyable {
         return unsafe answerName(parsed, hash(slot), query, length, out, capacity, limit, client: client())
     }
 
-    /// Answers the question whose folded name lies in the scratch: with what is published there, or composes it.
+    /// Answers for the name in the scratch buffer, from the cache or by composing a response.
     @inline(__always)
     mutating func answerName(
         _ parsed: ParsedQuery, _ hash: UInt64, _ query: UnsafeRawPointer, _ length: Int,
@@ -310,7 +310,7 @@ struct AnswerEngine: ~Copyable {
         return unsafe cold(parsed, query, length, out, capacity, limit)
     }
 
-    /// The answer for a name that is made when asked, if somebody has asked for it since the last change.
+    /// Returns the cached response for a synthesized name, if it has been queried since the last change.
     @inline(never)
     private mutating func publishedWhenAsked(_ parsed: ParsedQuery, _ hash: UInt64) -> AnswerBlock? {
         let folded = unsafe foldedBytes
@@ -318,7 +318,7 @@ struct AnswerEngine: ~Copyable {
         return published(at: node, parsed.qtype)
     }
 
-    /// The answer to a question for all that is below a name, if it is published there and still holds.
+    /// Returns the cached response for a leading wildcard (`*.name`, `any.name`), if it is still valid.
     @inline(never)
     private mutating func publishedWildcard(_ parsed: ParsedQuery) -> AnswerBlock? {
         let size = unsafe Int(scratch.load(name, as: UInt8.self))
@@ -331,8 +331,8 @@ struct AnswerEngine: ~Copyable {
         return published(at: node, type)
     }
 
-    /// Whether a client may ask for the name in the scratch: looks at the domain that it is in and at nothing below, so
-    /// that nobody learns what is there.
+    /// Whether `client` may query the name in the scratch buffer. Only the enclosing domain is examined, so the result
+    /// reveals nothing about the names in it.
     @inline(never)
     mutating func allows(_ client: ClientAddress, _ parsed: ParsedQuery) -> Bool {
         self.client = client
@@ -342,7 +342,7 @@ struct AnswerEngine: ~Copyable {
         return clients.allow(client, Int(domain.number))
     }
 
-    /// What is returned for a question of a stub zone; nil for others.
+    /// Returns the result of `answer` for a query in a stub zone, or nil if the name is not in one.
     @inline(__always)
     mutating func stubbed(_ parsed: ParsedQuery) -> Int? {
         guard hasStubs, let stubs, stubs.zone(for: foldedName(parsed), client: client) != nil else { return nil }
@@ -353,14 +353,14 @@ struct AnswerEngine: ~Copyable {
 
     func foldedName(_ parsed: ParsedQuery) -> [UInt8] { unsafe scratch.bytes(name, parsed.nameLength) }
 
-    /// What zone files say of a name that no registration has.
+    /// The result of searching the zone files for a name that has no registration.
     private enum NameInFile {
         case there(NameNode)
-        /// It certainly does not exist: its zone is ours, and nothing could make it up.
+        /// The name is in one of our zones, does not exist and cannot be synthesized.
         case missing(zone: Int)
-        /// It is in no zone of ours.
+        /// The name is outside our zones.
         case outside
-        /// The cold path knows.
+        /// The slow path must decide.
         case unsure
     }
 
@@ -375,7 +375,7 @@ struct AnswerEngine: ~Copyable {
             if offset == 0 { return .there(encloser) }
             if encloser.flags != 0 { return .unsure }
         }
-        // Besides the file's wildcards and delegations, query wildcards and virtual names make names up.
+        // The file has no covering wildcard or delegation, but query wildcards and synthesized names may still match.
         var offset = 0
         while offset < parsed.nameLength {
             let size = unsafe Int(scratch.load(name &+ offset, as: UInt8.self))
@@ -386,8 +386,8 @@ struct AnswerEngine: ~Copyable {
         return .unsure
     }
 
-    /// The longest name of some slots that is the question's or above it, and where it begins in the question's.
-    /// `mayBe`: whether a name of so many octets is worth a look.
+    /// Returns the closest encloser of the query name in `slots`, and its offset in the query name. `mayBe` filters
+    /// candidates by their length in bytes.
     @inline(__always)
     private mutating func closest(
         in slots: RawBlock, _ parsed: ParsedQuery, _ hash: UInt64, where mayBe: (Int) -> Bool = { _ in true }
@@ -405,7 +405,7 @@ struct AnswerEngine: ~Copyable {
         return nil
     }
 
-    /// Whether a label may be a wildcard (`*`, `any`) or part of a virtual name (`_…`).
+    /// Whether a label may be a wildcard (`*`, `any`) or part of a synthesized name (`_…`).
     @inline(__always)
     private mutating func isSpecial(_ label: Int, _ size: Int) -> Bool {
         unsafe scratch.load(label, as: UInt8.self) == UInt8(ascii: "_") || isWildcard(label, size)

@@ -1,29 +1,29 @@
 import DNSWire
 
-/// Answers to questions for all types (RFC 8482 section 4.1): some of a name's record sets, as many as stay small.
+/// Responses to ANY queries (RFC 8482 section 4.1): as many of a name's RRsets as fit in a small response.
 extension Resolver {
-    /// What is looked for, the most wanted first: programs that want two types at once ask so.
+    /// The types to include, in priority order. Some programs use ANY to get both address types in one query.
     private static let wantedTypes: [RRType] = [.a, .aaaa, .srv, .mx, .txt, .ns, .soa, .ptr]
-    /// Record sets after the first are added while an answer over UDP holds them.
+    /// RRsets after the first are added only while the response stays within this size.
     private static let someOctetsMax = UDPSizes.ofAny
 
     func findSome(_ lookup: inout Lookup) -> Finding {
         defer { lookup.type = .any }
-        // Outside our zones there are reverse names alone.
+        // Only reverse names are answered outside our zones.
         let types = zone(of: lookup.question) == nil ? [.ptr] : Self.wantedTypes + otherTypes(of: lookup.question)
         var some = Sections()
         var keeper: Place?
         for type in types {
-            // An alias has no other sets of its own; its target's addresses are what is mostly meant.
+            // An alias has no other RRsets, and the client most likely wants the target's addresses.
             let isAlias = some.answers.contains { $0.type == .cname }
             guard Self.addressTypes.contains(type) || (!isAlias && lookup.missing.isEmpty) else { break }
             lookup.type = type
             let found = find(&lookup)
             guard case .sections(let more, let place) = found else { return found }
-            // Kept where each of them would be: all types take long for a large set.
+            // Cache the response where a single-type one would be cached, because it is expensive for a large set.
             if type == types.first { keeper = place }
             switch more.end {
-            // The same for all types, also where the parent's side has a DS record.
+            // This outcome applies to all types, even if the parent side has a DS record.
             case .delegated where more.answers.isEmpty, .denied(.yxDomain, _): return found
             default: break
             }
@@ -31,7 +31,8 @@ extension Resolver {
                 if some.answers.isEmpty, more.end.isUnsure { some.end = more.end }
                 continue
             }
-            // Whole sets only: whoever caches a part takes it for all. The first one may be cut, with TC.
+            // Add only whole RRsets, because a cache would treat a partial one as complete. The first may be truncated,
+            // with TC set.
             let answers = some.answers + more.answers
             let octets = Self.octets(of: answers, question: lookup.question)
             guard some.answers.isEmpty || octets <= Self.someOctetsMax else { continue }
@@ -42,13 +43,13 @@ extension Resolver {
         return .sections(some, keeper)
     }
 
-    /// The types that only a zone file has at a name.
+    /// Returns the types at `name` that only a zone file can provide.
     private func otherTypes(of name: [UInt8]) -> [RRType] {
         let types = place(of: name)?.file?.types ?? []
         return types.filter { !Self.wantedTypes.contains($0) && ![.cname, .rrsig, .nsec, .nsec3].contains($0) }
     }
 
-    /// Octets of a message with some answers and an OPT record.
+    /// Returns the size in bytes of a message with `answers` and an OPT record.
     private static func octets(of answers: [PlainRecord], question: [UInt8]) -> Int {
         var writer = BodyWriter(question: question)
         for record in Set(answers) { writer.append(record) }

@@ -1,20 +1,20 @@
 import DNSWire
 import RegistryStore
 
-/// Writes the records behind a question and remembers where their TTLs stand.
+/// Writes the records that follow the question section, and tracks the offsets of their TTLs.
 ///
-/// Compression is what answers here need: a name's tail may point into the question, and an owner that was just written
-/// as a target points there. RDATA names are compressed only where RFC 3597 section 4 lets them (`compressible`).
+/// Compression is minimal: a name's suffix may point into the question, and an owner name may point to a target written
+/// earlier. RDATA names are compressed only where RFC 3597 section 4 allows (`compressible`).
 struct BodyWriter {
-    /// Name of the question in wire form, exact case of the view; pointers assume it at offset 12.
+    /// The query name in wire format, in the view's letter case. Pointers assume that it is at offset 12.
     private let question: [UInt8]
     private let base: Int
     private(set) var body: [UInt8] = []
     private(set) var records: [ComposedAnswer.Record] = []
-    /// Where the target of the last record began, absolute in the message, and its wire form.
+    /// The wire form and message offset of the last record's target.
     private(set) var lastTarget: (name: [UInt8], offset: Int)?
 
-    /// - Parameter count: how many records there will be, at a guess.
+    /// - Parameter count: The estimated number of records.
     init(question: [UInt8], expecting count: Int = 1) {
         self.question = question
         records.reserveCapacity(count)
@@ -22,10 +22,11 @@ struct BodyWriter {
         base = 12 + question.count + 4
     }
 
-    /// Octets the whole message has so far, without OPT.
+    /// The size of the message so far, excluding OPT.
     var messageBytes: Int { base + body.count }
 
-    /// Starts a record; close it with `end`. `at`: absolute offset of a copy of the owner name, when there is one.
+    /// Starts a record and returns the RDATA offset to pass to `end`. `known` is the message offset of an earlier copy
+    /// of the owner name, if any.
     mutating func begin(
         owner: [UInt8], at known: Int? = nil, type: RRType, rrclass: RRClass = .in, ttl: UInt32,
         deadlineSlot: UInt32 = LeaseDeadlines.none
@@ -52,7 +53,7 @@ struct BodyWriter {
         records[records.count - 1].end = body.count
     }
 
-    /// Takes back everything from record `count` on.
+    /// Removes all but the first `count` records.
     mutating func rollBack(records count: Int) {
         records.removeLast(records.count - count)
         body.removeLast(body.count - (records.last?.end ?? 0))
@@ -70,16 +71,16 @@ struct BodyWriter {
     }
     mutating func put(_ bytes: some Sequence<UInt8>) { body.append(contentsOf: bytes) }
 
-    /// Writes a name in RDATA and remembers its place.
+    /// Writes a name in RDATA and remembers its offset.
     mutating func putTarget(_ name: [UInt8], compress: Bool) {
         lastTarget = (name, base + body.count)
         put(name: name, compress: compress)
     }
 
-    /// Writes the name of a node as it is.
+    /// Writes a node's name without compression.
     mutating func put(_ name: NameNode) { name.append(to: &body) }
 
-    /// Whether a label of the question begins so many octets before its end: tails may be shared at these only.
+    /// Whether a label of the question starts `octets` bytes before its end. A pointer may only target such a position.
     private func hasTail(_ octets: Int) -> Bool {
         var position = 0
         while position < question.count, question[position] != 0, question.count - position > octets {
@@ -88,7 +89,7 @@ struct BodyWriter {
         return position < question.count && question[position] != 0 && question.count - position == octets
     }
 
-    /// Writes a name, its tail as a pointer into the question when they share one.
+    /// Writes a name. If `compress` is true, a suffix shared with the question becomes a pointer.
     mutating func put(name: [UInt8], compress: Bool) {
         guard compress else { return put(name) }
         var position = 0

@@ -1,10 +1,10 @@
 import DNSWire
 
-/// Class CHAOS: who and what answers (SkyDNS's names).
+/// Responses in class CHAOS that identify the server, under the same names as SkyDNS.
 enum ChaosAnswers {
     private static let authors = ["Erik St. Martin", "Brian Ketelsen", "Miek Gieben", "Michael Crosby"]
 
-    /// The TXT answer of a folded name; nil for names that are refused.
+    /// Returns the TXT response for a lowercased name, or nil if the query should be refused.
     static func answer(_ name: [UInt8], domain: [UInt8], version: [UInt8]) -> ComposedAnswer? {
         let texts: [[UInt8]]
         switch TreeName.labels(of: name).map({ String(decoding: $0, as: UTF8.self) }) {

@@ -1,13 +1,13 @@
 import DNSWire
 import RegistryStore
 
-/// Turns records into the bytes of an answer.
+/// Encodes records as the body of a response.
 extension Resolver {
     func compose(_ sections: Sections, _ lookup: inout Lookup) -> ComposedAnswer {
         var answer = ComposedAnswer(type: lookup.type)
         var writer = BodyWriter(question: lookup.question)
         let answers = deduplicated(sections.answers, lookup)
-        // Where a target stands, its owner name in a later record may point.
+        // The offset of each target written so far, for compressing the owner names of later records.
         var places: [[UInt8]: Int] = [:]
         answer.turning = writeAnswers(answers, to: &writer, &places, &lookup)
         answer.answerCount = writer.records.count
@@ -17,7 +17,8 @@ extension Resolver {
         for record in Self.aliasesFirst(additionals) {
             writer.append(record, at: places[record.owner])
             if writer.body.count > BodyWriter.octetsMax {
-                // Additional data is dropped as a whole when it does not fit (SkyDNS): a part would look like all.
+                // Drop the whole additional section if it doesn't fit, as SkyDNS does. A partial one would look
+                // complete.
                 writer.rollBack(records: answer.answerCount + answer.authorityCount)
                 break
             }
@@ -37,7 +38,7 @@ extension Resolver {
         return answer
     }
 
-    /// Merges equal records; of several CNAMEs of one owner the first stays (RFC 2181 section 10.1).
+    /// Merges duplicate records and keeps only the first CNAME of each owner (RFC 2181 section 10.1).
     private func deduplicated(_ records: [PlainRecord], _ lookup: Lookup) -> [PlainRecord] {
         guard records.count > 1 else { return records }
         var places: [PlainRecord: Int] = [:]
@@ -58,7 +59,7 @@ extension Resolver {
 }
 
 extension PlainRecord {
-    /// Takes over an equal record's TTL when it is shorter. Both are there until the last of their leases has ended.
+    /// Merges a duplicate record, taking the shorter TTL and the longer lease.
     fileprivate mutating func merge(_ other: PlainRecord, _ lookup: Lookup) {
         ttl = min(ttl, other.ttl)
         guard deadlineSlot != LeaseDeadlines.none, deadlineSlot != other.deadlineSlot else { return }
@@ -72,8 +73,8 @@ extension PlainRecord {
 // MARK: Round robin
 
 extension Resolver {
-    /// Writes the answer section. The aliases on the way come first and stay there, since clients read them in this
-    /// order; returns the records behind them that may begin at any of them.
+    /// Writes the answer section and returns the range of records that may be rotated. Aliases stay first because
+    /// clients process them in order.
     private func writeAnswers(
         _ answers: [PlainRecord], to writer: inout BodyWriter, _ places: inout [[UInt8]: Int], _ lookup: inout Lookup
     ) -> Range<Int> {
@@ -84,7 +85,8 @@ extension Resolver {
             return 0..<0
         }
         let fixed = places
-        // What is more than any message holds shows another part each time. A sample is put together anew in any case.
+        // A set too large for any message shows a different subset each time. A sample is recomposed periodically
+        // anyway.
         let isSample = lookup.validUntil != .max
         if isSample { others = others.turned() }
         if !writer.append(others, &places, turning: true) {
@@ -96,13 +98,12 @@ extension Resolver {
                 _ = writer.append(others, &places, turning: true)
             }
         }
-        // Beyond what pointers reach, where a turn may bring it.
+        // Rotation could move a target beyond the range of compression pointers.
         if writer.messageBytes > 0x4000 { places = fixed }
         return configuration.roundRobin ? aliases.count..<writer.records.count : 0..<0
     }
 
-    /// The last of the additional records, when a name has several of them: whoever takes its first address gets
-    /// another one each time.
+    /// Returns the range of additional records to rotate. It is empty unless a name has several addresses.
     private func turning(_ additionals: [PlainRecord], end: Int) -> Range<Int> {
         let addresses = additionals.filter { !$0.isAlias }
         guard configuration.roundRobin, Set(addresses.map(\.owner)).count < addresses.count else { return 0..<0 }
@@ -115,11 +116,11 @@ extension Resolver {
 }
 
 extension BodyWriter {
-    /// Octets a body may have: with the longest question and OPT it still is a DNS message.
+    /// The maximum body size that still fits in a DNS message with the longest question and an OPT record.
     static let octetsMax = 65_000
 
-    /// Appends whole records while there is room; false when some were left out. Those that are `turning` point only
-    /// to what stands before all of them.
+    /// Appends whole records while they fit, and returns false if any were omitted. If `turning` is true the records
+    /// will be rotated, so they never point to each other.
     fileprivate mutating func append(
         _ more: [PlainRecord], _ places: inout [[UInt8]: Int], turning: Bool = false
     ) -> Bool {
@@ -138,13 +139,14 @@ extension BodyWriter {
 }
 
 extension [PlainRecord] {
-    /// The same records, beginning with any of them: by chance, so that nobody who asks in equal steps gets the same
-    /// part for ever.
+    /// Returns the records rotated by a random amount, so that a client polling at a fixed interval does not always get
+    /// the same subset.
     fileprivate func turned() -> [PlainRecord] {
         let start = Int.random(in: 0..<Swift.max(1, count))
         return Array(self[start...] + self[..<start])
     }
 
-    /// Whether a short list holds the record already; long answers hold addresses of the question's own type only.
+    /// Whether a list of at most 16 records contains `record`. Longer answers hold only records of the queried type, so
+    /// they are not searched.
     fileprivate func contains(shortly record: PlainRecord) -> Bool { count <= 16 && contains(record) }
 }

@@ -2,12 +2,12 @@ import Basics
 package import DNSWire
 package import RegistryStore
 
-/// The domain in which registrations of the default namespace have the names that Consul gives them.
+/// The domain that serves the default namespace's registrations under Consul-style names.
 package struct ConsulDomain: Sendable {
-    /// A node, for its name.
+    /// The data of a Consul node that the DNS serves.
     package struct Node: Sendable {
         package let host: ServiceHost
-        /// Its metadata, each `name=value`.
+        /// The node's metadata as `name=value` strings.
         package let texts: [String]
 
         package init(host: ServiceHost, texts: [String]) {
@@ -17,11 +17,11 @@ package struct ConsulDomain: Sendable {
     }
 
     package let name: OwnerName
-    /// As a label of names.
+    /// The datacenter name as a lowercased label.
     let datacenter: [UInt8]
-    /// What is known of a node by its name in lower case; must be quick.
+    /// Looks up a node by its lowercased name. Must be fast.
     let node: @Sendable (_ name: String) -> Node?
-    /// The node of an instance that was registered without an address; nil for all others.
+    /// Returns the node of an instance that was registered without its own address, or nil for any other instance.
     let nodeAlone: @Sendable (Entry) -> String?
 
     package init(
@@ -34,7 +34,7 @@ package struct ConsulDomain: Sendable {
         self.nodeAlone = nodeAlone
     }
 
-    /// Names that exist whatever is registered.
+    /// The intermediate names that exist even if nothing is registered.
     var branches: [[UInt8]] {
         ["service", "node", "addr"].flatMap { kind in
             [[kind], [kind, String(decoding: datacenter, as: UTF8.self)]].compactMap { labels in
@@ -44,16 +44,16 @@ package struct ConsulDomain: Sendable {
     }
 }
 
-/// What a name below Consul's domain asks for.
+/// A parsed query name in the Consul domain.
 enum ConsulName: Equatable {
     /// `[tag.]web.service[.dc1]`, `_web._tag.service[.dc1]`, `_web._tcp`.
     case service(label: [UInt8], tag: [UInt8]?)
-    /// `name.node[.dc1]`; the name may have dots.
+    /// `name.node[.dc1]`. The node name may contain dots.
     case node(String)
     /// `0a000001.addr[.dc1]`
     case address(ServiceHost)
 
-    /// Nil for names that nothing has.
+    /// Returns nil if the name matches none of the forms.
     init?(_ name: [UInt8], in domain: ConsulDomain) {
         var labels = TreeName.labels(of: name).dropLast(TreeName.labelCount(domain.name.wire)).map(Array.init)
         let kinds = ["service", "node", "addr"].map { Array($0.utf8) }
@@ -86,7 +86,7 @@ enum ConsulName: Equatable {
         }
     }
 
-    /// Names by RFC 2782. The protocol says nothing of Consul's services, and any other word there is a tag.
+    /// Parses an RFC 2782 name. Consul ignores `_tcp` and `_udp`, and treats any other protocol label as a tag.
     private static func underscored(_ labels: ArraySlice<[UInt8]>) -> ConsulName? {
         let mark = UInt8(ascii: "_")
         guard labels.count == 2, labels.allSatisfy({ $0.count > 1 && $0[0] == mark }), let first = labels.first,
@@ -98,8 +98,8 @@ enum ConsulName: Equatable {
 }
 
 extension Resolver {
-    /// Answers a name below Consul's domain by Consul's rules. What rests on a node is made for each question, since
-    /// the view does not hear of changes of nodes.
+    /// Resolves a name in the Consul domain by Consul's rules. Responses that depend on a node are not cached, because
+    /// the view is not notified when nodes change.
     func findConsul(_ domain: ConsulDomain, zone: Int, _ lookup: inout Lookup) -> Finding {
         lookup.dependsOnOthers = true
         let owner = lookup.question
@@ -140,7 +140,8 @@ extension Resolver {
         return .sections(sections, place)
     }
 
-    /// The instances of a service, or those with a tag. Those without an address have that of their node.
+    /// Returns the instances of a service, optionally filtered by tag. An instance without an address uses its node's
+    /// address, which sets `restOnNodes`.
     private func members(
         ofService label: [UInt8], tag: [UInt8]?, _ domain: ConsulDomain, _ lookup: inout Lookup
     ) -> (members: [Member], restOnNodes: Bool) {
@@ -160,7 +161,7 @@ extension Resolver {
         return (members, restOnNodes)
     }
 
-    /// Each instance with a target that has its address, and that address.
+    /// Returns an SRV record for each instance, with the target's address in the additional section.
     private func serviceRecords(
         _ members: [Member], in domain: ConsulDomain, _ lookup: inout Lookup
     ) -> Sections {

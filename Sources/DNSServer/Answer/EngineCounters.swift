@@ -1,7 +1,7 @@
 import DNSWire
 import Synchronization
 
-/// What one thread counted since it last flushed.
+/// One thread's counters since its last flush.
 struct EngineCounters {
     var queries: UInt64 = 0
     var answered: UInt64 = 0
@@ -13,11 +13,11 @@ struct EngineCounters {
     var otherRcode: UInt64 = 0
     var truncated: UInt64 = 0
     var dropped: UInt64 = 0
-    /// Answers composed because nobody had asked since the name changed.
+    /// Responses that were composed because none was cached.
     var composed: UInt64 = 0
-    /// Answers made only of what is over and preserved.
+    /// Responses that contain only expired, preserved registrations.
     var preserved: UInt64 = 0
-    /// Answers the kernel would not take.
+    /// Responses that the kernel refused to send.
     var unsent: UInt64 = 0
 
     mutating func count(_ rcode: RCODE) {
@@ -30,7 +30,7 @@ struct EngineCounters {
     }
 }
 
-/// The sums over all threads, for metrics and status.
+/// The counters of all threads added together, for metrics and status.
 package final class EngineTotals: Sendable {
     private let queries = Atomic<UInt64>(0)
     private let answered = Atomic<UInt64>(0)
@@ -64,7 +64,7 @@ package final class EngineTotals: Sendable {
         if counters.unsent > 0 { unsent.add(counters.unsent, ordering: .relaxed) }
     }
 
-    /// Name and value of every sum.
+    /// The name and value of each counter.
     package var values: [(name: String, value: UInt64)] {
         [
             ("queries", queries.load(ordering: .relaxed)), ("answered", answered.load(ordering: .relaxed)),

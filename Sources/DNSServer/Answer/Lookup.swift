@@ -1,9 +1,9 @@
 import DNSWire
 import RegistryStore
 
-/// A question that only the forwarders can answer: targets outside our zones.
+/// A question about a target outside our zones, which only an upstream server can answer.
 struct ExternalQuestion: Hashable, Sendable {
-    /// Wire form, letter case as stored.
+    /// The name in wire format, in its stored letter case.
     let name: [UInt8]
     let type: RRType
 
@@ -13,10 +13,10 @@ struct ExternalQuestion: Hashable, Sendable {
     }
 }
 
-/// What the forwarders said to an `ExternalQuestion`.
+/// The upstream response to an `ExternalQuestion`.
 struct ExternalAnswer: Sendable {
     struct Record: Sendable {
-        /// Wire form.
+        /// The owner name in wire format.
         let owner: [UInt8]
         let type: RRType
         let ttl: UInt32
@@ -31,9 +31,9 @@ struct ExternalAnswer: Sendable {
         }
     }
 
-    /// NOERROR, NXDOMAIN, or SERVFAIL when nobody answered usably.
+    /// NOERROR, NXDOMAIN, or SERVFAIL if no upstream gave a usable response.
     let rcode: RCODE
-    /// The CNAMEs on the way and the records of the type.
+    /// The CNAME chain and the records of the requested type.
     let records: [Record]
 
     init(rcode: RCODE, records: [Record] = []) {
@@ -42,28 +42,28 @@ struct ExternalAnswer: Sendable {
     }
 }
 
-/// One question being answered from the view: what it learnt on the way.
+/// The inputs and accumulated state for resolving one query from the view.
 struct Lookup {
-    /// Name asked, exact case of the view (folded question) in wire form.
+    /// The lowercased query name in wire format.
     let question: [UInt8]
-    /// The type asked for; of ANY questions, one after the other of those that may be there.
+    /// The query type. For an ANY query, this is set to each candidate type in turn.
     var type: RRType
-    /// Who asks. Answers that are kept must not depend on it.
+    /// The client's address. Cached responses must not depend on it.
     let client: ClientAddress
-    /// Whose names the answer may show: see `Domains`.
+    /// The tenant whose names the response may show. See `Domains`.
     let tenant: Int?
     let deadlines: LeaseDeadlines
-    /// Monotonic milliseconds.
+    /// The current time in monotonic milliseconds.
     let now: Int64
-    /// Unix seconds: the serial of the domain's SOA.
+    /// The current Unix time in seconds, used for the SOA serial.
     let unixSeconds: Int64
-    /// Answers of the forwarders, on the second try.
+    /// The upstream responses, when a deferred query is retried.
     let externals: [ExternalQuestion: ExternalAnswer]
-    /// What the tree has at the question's name, to begin with.
+    /// The tree node for the query name when the lookup began.
     var node: NameNode?
-    /// A name had gone when its registrations were looked for.
+    /// Whether a name was removed before its registrations could be read.
     var hasLostName = false
-    /// Names of the tree that were looked at.
+    /// The number of tree names visited so far.
     var steps = 0
     /// How many names the calling thread can afford to visit; nil for no limit.
     var stepBudget: Int?
@@ -71,25 +71,26 @@ struct Lookup {
     var slowPriority: SlowQueryQueue.Priority?
     /// Whether clients can invent any number of names of this form that all need the same walk.
     var isOpenEnded = false
-    /// Whether the registry is filled, and somebody vouches for what it holds.
+    /// Whether the registry is loaded and known to be current.
     var knowsRegistry = true
     /// Whether a source of the default namespace had yet to be loaded when the lookup began.
     var awaitsSource = false
-    /// What the forwarders must be asked first.
+    /// The questions that must be forwarded before the response can be completed.
     var missing: Set<ExternalQuestion> = []
-    /// The answer depends on other names than the question's ancestors would tell.
+    /// Whether the response depends on names outside the query name's subtree.
     var dependsOnOthers = false
-    /// The answer shows a part of a large set, until then.
+    /// When the response must be recomposed, in monotonic milliseconds. Set for samples of large sets, for example.
     var validUntil = Int64.max
-    /// Members were left out: the answer is honest about it (TC).
+    /// Whether records were omitted, which sets TC.
     var isPartial = false
     /// False if the response is a sample of a set that has explicit SRV weights.
     var scalesWeights = true
     /// The priorities of the zone file's SRV records at the name being resolved; their weights count as explicit.
     var zoneFilePriorities: Set<Int> = []
-    /// Chains still followed: values that point at large directories of names must not multiply the work.
+    /// The number of aliases that may still be followed. This stops aliases to large sets of aliases from multiplying
+    /// the work.
     var chainBudget = 1024
-    /// Takes what the answer rests on, for who asks why; nil for questions of the DNS.
+    /// Collects the explanation of the response. Nil for ordinary DNS queries.
     var notes: AnswerNotes?
 
     init(
@@ -106,7 +107,7 @@ struct Lookup {
         self.externals = externals
     }
 
-    /// The first record, to be cached no longer than the second one.
+    /// Returns `record` with its TTL and lease limited to those of `other`.
     mutating func shorter(_ record: PlainRecord, _ other: PlainRecord) -> PlainRecord {
         var record = record
         record.ttl = min(record.ttl, other.ttl)
@@ -114,7 +115,7 @@ struct Lookup {
         if slots.0 == LeaseDeadlines.none {
             record.deadlineSlot = slots.1
         } else if slots.1 != LeaseDeadlines.none, slots.0 != slots.1 {
-            // A record has place for one lease. Either may be renewed, so this is looked at again soon.
+            // A record can track only one lease. Either one may be renewed, so recompose soon.
             validUntil = min(validUntil, now + 1000)
             let left = deadlines.answerMilliseconds(slots.0, now: now)
             if deadlines.answerMilliseconds(slots.1, now: now) < left { record.deadlineSlot = slots.1 }
@@ -123,17 +124,18 @@ struct Lookup {
     }
 }
 
-/// What there is for a question, before it becomes an answer.
+/// The result of a lookup, before it is encoded as a response.
 enum Finding {
-    /// Records, or none; the answer is kept at the name when its place is given.
+    /// Zero or more records. If a location is given, the response is cached there.
     case sections(Resolver.Sections, Resolver.Place?)
     case nxdomain(zone: Int)
-    /// Not ours.
+    /// The name is outside our zones.
     case forward
 }
 
 extension Lookup {
-    /// Stops notes, since additional records say nothing of why the answer is what it is. Returns what to go on with.
+    /// Removes and returns `notes`, so that additional records don't appear in the explanation. The caller restores
+    /// them afterwards.
     mutating func takeNotes() -> AnswerNotes? {
         guard let notes else { return nil }
         self.notes = nil
@@ -142,7 +144,7 @@ extension Lookup {
 }
 
 extension Lookup {
-    /// Notes that the answer shows a part of a set, which is kept for a moment alone.
+    /// Marks the response as a sample of a larger set, so that it is cached only briefly.
     mutating func showsPart() {
         isPartial = true
         validUntil = min(validUntil, now + Resolver.sampleMilliseconds)
@@ -150,8 +152,7 @@ extension Lookup {
 }
 
 extension Lookup {
-    /// Names of the tree that are looked at for one question, at about most: its work is bounded wherever its values
-    /// lead.
+    /// The approximate limit on tree names visited for one query, including all aliases that it follows.
     private static let stepsMax = 16 * ViewTree.namesAtOnce
 
     var hasStepsLeft: Bool { steps < Self.stepsMax }
@@ -164,17 +165,17 @@ extension Lookup {
     }
 }
 
-/// How a question is answered.
+/// The outcome of resolving a query.
 enum Resolution {
-    /// Records, or NODATA; kept at the name when its place is given.
+    /// Records or NODATA. If `place` is given, the response is cached there.
     case answer(ComposedAnswer, place: Resolver.Place?)
     case nxdomain(zone: Int)
-    /// Not ours.
+    /// The name is outside our zones.
     case forward
-    /// Ours, but these must be asked at the forwarders first.
+    /// The name is ours, but these questions must be forwarded first.
     case external(Set<ExternalQuestion>)
 
-    /// Whether it says that there is nothing.
+    /// Whether the result is NXDOMAIN or NODATA.
     var isNegative: Bool {
         switch self {
         case .answer(let answer, _): answer.isNoData

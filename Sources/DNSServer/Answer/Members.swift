@@ -1,14 +1,14 @@
 import DNSWire
 import RegistryStore
 
-/// One registration below a name, at the name where it was found.
+/// A registration at or below the queried name, together with its own name.
 struct Member {
     let entry: Entry
     let registration: Registration
-    /// The leaf's name: SRV and MX target of address hosts.
+    /// The leaf name. It is the SRV or MX target if the host is an address.
     let name: [UInt8]
 
-    /// The same with another host, if there is one.
+    /// Returns a copy with the host replaced, or `self` if `host` is nil.
     func moved(to host: ServiceHost?) -> Member {
         guard let host else { return self }
         var registration = registration
@@ -16,10 +16,10 @@ struct Member {
         return Member(entry: entry, registration: registration, name: name)
     }
 
-    /// Labels of the key: the group rule and the order of equals go by it.
+    /// The label count of the name, used by the group rule and for tie-breaking.
     var depth: Int { TreeName.labelCount(name) }
 
-    /// SkyDNS collapses equal values, whatever their keys, TTL, mail and group.
+    /// The fields that SkyDNS compares to merge duplicates. It ignores the key, TTL, mail flag and group.
     struct Identity: Hashable {
         let host: ServiceHost
         let port: Int
@@ -34,7 +34,7 @@ struct Member {
             weight: registration.weight, text: registration.text)
     }
 
-    /// Order of keys: labels from the root.
+    /// Orders members by key, comparing labels from the root.
     static func precedes(_ a: Member, _ b: Member) -> Bool {
         let left = TreeName.labels(of: a.name)
         let right = TreeName.labels(of: b.name)
@@ -44,13 +44,13 @@ struct Member {
 }
 
 extension Resolver {
-    /// How long a sample is used.
+    /// How long a sample of a large set is cached.
     static let sampleMilliseconds: Int64 = 50
 
-    /// The registrations that a name returns (`ViewTree.Scope`), in no particular order. Equal values are collapsed,
-    /// except in PTR queries.
+    /// Returns the registrations that a name resolves to (see `ViewTree.Scope`), in no particular order. Duplicates are
+    /// merged, except in PTR queries.
     ///
-    /// - Parameter choose: gives what is wanted of a registration, nil to leave it out.
+    /// - Parameter choose: Maps each registration, returning nil to omit it.
     func members(
         below node: NameNode, _ lookup: inout Lookup, choosing choose: (Member) -> Member? = { $0 }
     ) -> [Member] {
@@ -94,7 +94,7 @@ extension Resolver {
         return members
     }
 
-    /// Keeps of equal values the one with the smallest key.
+    /// Merges duplicate members, keeping the one with the smallest key.
     static func collapse(_ members: [Member]) -> [Member] {
         guard members.count > 1 else { return members }
         var places: [Member.Identity: Int] = [:]
@@ -112,7 +112,8 @@ extension Resolver {
         return kept
     }
 
-    /// SkyDNS's groups: the group of the shortest key, unless keys of that length disagree; ungrouped members stay.
+    /// Applies SkyDNS's group rule: keeps the group of the shortest key and all ungrouped members. If the shortest keys
+    /// have different groups, keeps everything.
     static func grouped(_ members: [Member]) -> [Member] {
         guard members.contains(where: { !$0.registration.group.isEmpty }) else { return members }
         let sorted = members.map { (depth: $0.depth, member: $0) }
@@ -128,7 +129,7 @@ extension Resolver {
         return kept
     }
 
-    /// The same, with a note of those that are left out.
+    /// Applies the group rule and records the omitted members in the explanation.
     func grouped(_ members: [Member], _ lookup: inout Lookup) -> [Member] {
         let kept = Self.grouped(members)
         if let notes = lookup.notes, kept.count < members.count { notes.group(members, kept) }

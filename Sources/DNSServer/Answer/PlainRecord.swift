@@ -1,24 +1,24 @@
 import DNSWire
 import RegistryStore
 
-/// A record on its way into an answer; names are wire form in the case they are stored in.
+/// A record before encoding. Names are in wire format, in their stored letter case.
 struct PlainRecord: Hashable {
     enum Data: Hashable {
         case ipv4(UInt32)
         case ipv6(UInt64, UInt64)
-        /// CNAME, NS and PTR: one name that may be compressed.
+        /// A compressible name, for CNAME, NS and PTR.
         case name([UInt8])
         case mx(UInt16, [UInt8])
         /// The target is never compressed (RFC 3597 section 4).
         case srv(UInt16, UInt16, UInt16, [UInt8])
-        /// RDATA as it is.
+        /// Opaque RDATA.
         case bytes([UInt8])
     }
 
     var owner: [UInt8]
     var type: RRType
     var ttl: UInt32
-    /// Slot of the lease that bounds the TTL.
+    /// The slot of the lease that limits the TTL.
     var deadlineSlot: UInt32
     var data: Data
 
@@ -30,7 +30,7 @@ struct PlainRecord: Hashable {
         self.data = data
     }
 
-    /// Equal records of an answer are merged: TTL and lease do not count (RFC 2181 section 5).
+    /// Ignores the TTL and lease, so that duplicates in a response are merged (RFC 2181 section 5).
     static func == (a: PlainRecord, b: PlainRecord) -> Bool {
         a.type == b.type && a.data == b.data && a.owner == b.owner
     }
@@ -40,7 +40,7 @@ struct PlainRecord: Hashable {
         hasher.combine(data)
     }
 
-    /// Whether it only leads to another name, where the answer is.
+    /// Whether this is a CNAME or DNAME.
     var isAlias: Bool { type == .cname || type == .dname }
 
     /// Nil unless this is an SRV record.
@@ -57,7 +57,7 @@ struct PlainRecord: Hashable {
         }
     }
 
-    /// RDATA of a zone file or a forwarder, in the form that lets it be compressed and followed.
+    /// Parses RDATA from a zone file or an upstream, so that its target can be compressed and followed.
     static func data(_ type: RRType, _ rdata: [UInt8]) -> Data {
         switch type {
         case .cname, .ns, .ptr: return .name(rdata)
@@ -71,7 +71,7 @@ struct PlainRecord: Hashable {
 }
 
 extension BodyWriter {
-    /// Appends a record. `at`: where its owner name stands already.
+    /// Appends a record. `known` is the message offset of an earlier copy of its owner name.
     mutating func append(_ record: PlainRecord, at known: Int? = nil) {
         let start = begin(
             owner: record.owner, at: known, type: record.type, ttl: record.ttl, deadlineSlot: record.deadlineSlot)

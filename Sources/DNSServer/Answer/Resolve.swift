@@ -1,9 +1,9 @@
 import DNSWire
 import RegistryStore
 
-/// The cold path: answers a question from the zones and the tree.
+/// The slow path: resolves a query from the zones and the tree.
 extension Resolver {
-    /// Resolves a folded question name. `lookup.missing` says what the forwarders must be asked.
+    /// Resolves a lowercased query name. Questions that must be forwarded first end up in `lookup.missing`.
     func resolve(_ lookup: inout Lookup) -> Resolution {
         if let plain = plainAnswer(&lookup) { return plain }
         switch lookup.type == .any ? findSome(&lookup) : find(&lookup) {
@@ -13,7 +13,7 @@ extension Resolver {
         }
     }
 
-    /// Finds what there is for a folded question name.
+    /// Finds the records for a lowercased query name.
     func find(_ lookup: inout Lookup) -> Finding {
         let name = lookup.question
         guard let number = zone(of: name), let zone = zones.zones[number] else { return findReverse(&lookup) }
@@ -53,23 +53,23 @@ extension Resolver {
         return .nxdomain(zone: number)
     }
 
-    /// What the question's name has when its records come from `place`.
+    /// Returns the records of `place` under the query name.
     private func find(at place: Place, isKept: Bool, _ lookup: inout Lookup) -> Finding {
         let name = lookup.question
         let sections = sections(at: place, owner: name, types: [lookup.type], chain: [name], &lookup)
-        // The serial of a domain's SOA moves with time, so that answer is not kept.
+        // A domain's SOA serial changes with time, so SOA responses are not cached.
         return .sections(sections, isKept && lookup.type != .soa ? place : nil)
     }
 
-    /// Whether a name with SkyDNS's wildcards is one: always in a domain of registrations, elsewhere where something is
-    /// registered. In other zones it is a name like any other.
+    /// Whether `*` and `any` act as SkyDNS wildcards. They always do in a registry domain. In other zones they do only
+    /// if something is registered at or below the pattern's base.
     private func matches(_ pattern: WildcardPattern, _ zone: ServedZone, _ lookup: inout Lookup) -> Bool {
         if zone.authority.isDomain { return true }
         lookup.dependsOnOthers = true
         return hasMembers(pattern.base, &lookup)
     }
 
-    /// Whether a name that has nothing itself may have an answer all the same: `find` makes it when it is the question.
+    /// Whether `find` may synthesize a response for a name that has no data of its own.
     func isMadeWhenAsked(_ name: [UInt8], _ lookup: inout Lookup) -> Bool {
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return false }
         if isLocalAlias(name) { return true }
@@ -77,7 +77,7 @@ extension Resolver {
         return VirtualName(name, domain: zone.authority.isDomain ? zone.authority.apex : nil) != nil
     }
 
-    /// The data of a record set. Of one that no message can hold, a part: another one from question to question.
+    /// Returns the RDATA of an RRset. If the set is too large for a message, returns a random contiguous sample.
     func data(_ set: ServedZone.RecordSet, of zone: ServedZone, _ lookup: inout Lookup) -> [[UInt8]] {
         guard lookup.canAfford(steps: set.count) else { return [] }
         guard set.count > ViewTree.sampleMembers else { return (0..<set.count).map { zone.rdata(set, $0) } }
@@ -86,8 +86,8 @@ extension Resolver {
         return (0..<ViewTree.sampleMembers).map { zone.rdata(set, (start + $0) % set.count) }
     }
 
-    /// What a name has of some types: of its zone's file, and of registrations at it and below. `chain`: the names on
-    /// the way here, folded, with this one.
+    /// Returns a name's records of `types`, from its zone file and from registrations at or below it. `chain` holds the
+    /// lowercased names followed so far, including this one.
     func sections(
         at place: Place, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
@@ -95,7 +95,7 @@ extension Resolver {
         guard let first = sections.answers.first else {
             return registrationSections(at: place, owner: owner, types: types, chain: chain, &lookup)
         }
-        // A zone's CNAME stands alone, and its SOA and NS win at its apex; of other types both sides answer.
+        // The zone file's CNAME, SOA and NS records exclude registrations. Other types are merged.
         guard place.node != nil, ![.cname, .soa, .ns].contains(first.type) else {
             sections.unifiesTTL = false
             return sections
@@ -109,7 +109,7 @@ extension Resolver {
         return sections
     }
 
-    /// The records of a zone file at a name.
+    /// Returns the zone file's records at a name.
     private func fileSections(
         at place: Place, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
@@ -143,7 +143,7 @@ extension Resolver {
         return sections
     }
 
-    /// A zone's SOA, as an answer or, with the negative TTL, in the authority section.
+    /// Returns a zone's SOA record, for the answer section or (with the negative TTL) the authority section.
     private func soaRecord(
         of zone: ServedZone.Authority, owner: [UInt8], ttl: UInt32, _ lookup: inout Lookup
     ) -> PlainRecord {
@@ -159,7 +159,7 @@ extension Resolver {
         return .init(owner: owner, type: .soa, ttl: ttl, data: .bytes(rdata))
     }
 
-    /// What registrations at a name and below answer.
+    /// Returns the records of the registrations at or below a name.
     private func registrationSections(
         at place: Place, owner: [UInt8], types: Set<RRType>, chain: [[UInt8]], _ lookup: inout Lookup
     ) -> Sections {
@@ -187,7 +187,7 @@ extension Resolver {
         return aliasSections(of: members[0], owner: owner, chain: chain, &lookup)
     }
 
-    /// Answers of a set of registrations to the question's type, where they have data of it.
+    /// Returns the records of the queried type for `members`.
     func sections(of members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         switch lookup.type {
         case .a, .aaaa:
@@ -202,9 +202,9 @@ extension Resolver {
         }
     }
 
-    // MARK: the end
+    // MARK: Finishing the response
 
-    /// Turns sections into a resolution, unless the forwarders must be asked first.
+    /// Composes the response, unless some questions must be forwarded first.
     private func finish(_ found: Sections, place: Place?, _ lookup: inout Lookup) -> Resolution {
         if !lookup.missing.isEmpty { return .external(lookup.missing) }
         let place = lookup.externals.isEmpty ? place : nil
@@ -236,7 +236,7 @@ extension Resolver {
         return .answer(answer, place: place)
     }
 
-    /// The name servers of a delegation, with the addresses that the zone has of them.
+    /// Adds a delegation's NS records and the zone's glue for them.
     private func addReferral(to cut: FileName, _ sections: inout Sections, _ lookup: inout Lookup) {
         guard let servers = cut[.ns] else { return }
         let zone = cut.zone

@@ -1,11 +1,11 @@
 import DNSWire
 import RegistryStore
 
-/// Answers one question from what the view holds, without its lock: changes of the registry do not wait for it.
+/// Resolves one query from the view without holding its lock throughout, so that registry changes are not blocked.
 ///
-/// It runs inside an epoch. Zones are those of its beginning, and never change; names are found as the hot path finds
-/// them; what registrations have is taken from the tree in looks (`ViewTree+Looks`), each of which holds the lock for a
-/// bounded number of names. What was found may have changed before the answer is ready: `ViewState.publish` asks.
+/// A resolver runs inside an epoch and sees an immutable snapshot of the zones. It finds names lock-free, as the hot
+/// path does. It reads registrations in short tree reads (`ViewTree+Looks`), each of which holds the lock for a limited
+/// number of names. The tree may change before the response is ready, so `ViewState.publish` revalidates it.
 struct Resolver {
     let view: DNSView
     let zones: ZoneTable
@@ -15,7 +15,7 @@ struct Resolver {
 
     var table: NameTable { names.table }
 
-    /// Looks into the tree, under the lock.
+    /// Reads the tree under the lock and adds the visited names to `lookup.steps`.
     func look<Result: Sendable>(_ lookup: inout Lookup, _ body: (inout ViewTree) -> Result) -> Result {
         let (result, steps) = view.look { tree in (body(&tree), tree.steps) }
         lookup.steps += max(1, steps)
@@ -28,25 +28,25 @@ struct Resolver {
         return lookup.canAfford(steps: view.look { $0.walkCost(below: node) }, priority: priority)
     }
 
-    // MARK: names and zones
+    // MARK: Names and zones
 
-    /// What there is at one name: registrations, records of its zone's file, or both.
+    /// The data at one name: registrations, zone file records, or both.
     struct Place {
-        /// In the tree: registrations at the name or below.
+        /// The tree node, if there are registrations at or below the name.
         var node: NameNode?
         var file: FileName?
-        /// The question is a wildcard for what is below the node: see `WildcardPattern.keptType`.
+        /// Whether the query is a wildcard for everything below `node`. See `WildcardPattern.keptType`.
         var isWildcard = false
-        /// Nothing has the name, which is made when asked: see `AskedNames`.
+        /// Whether the name is synthesized, so that its responses are cached in `AskedNames`.
         var isAsked = false
 
         static let asked = Place(isAsked: true)
     }
 
-    /// The number of the zone a folded name belongs to.
+    /// Returns the index of the zone that contains a lowercased name.
     func zone(of name: [UInt8]) -> Int? { zones.number(of: name, table) }
 
-    /// Whether a name belongs to a domain of registrations, and not to a zone that only a file has.
+    /// Whether a name is in a registry domain, as opposed to a zone served only from a file.
     func isOfRegistry(_ name: [UInt8]) -> Bool {
         zone(of: name).flatMap { zones.zones[$0]?.authority.isDomain } ?? false
     }
@@ -57,8 +57,8 @@ struct Resolver {
         return zone.authority.isConsul || zone.authority.isDomain && domains.owner(of: name) == Domains.defaultTenant
     }
 
-    /// Whether a denial may be wrong: the file of the zone cannot be read, and no registration has the name. Of one
-    /// that registrations have, clients must hear which types are not there.
+    /// Whether a negative result may be wrong because the zone file failed to load and no registration has the name.
+    /// Registered names still get NODATA for missing types.
     func isInDoubt(_ resolution: Resolution, _ lookup: inout Lookup) -> Bool {
         guard resolution.isNegative, let zone = zone(of: lookup.question).flatMap({ zones.zones[$0] }),
             !zone.authority.isKnown
@@ -68,11 +68,11 @@ struct Resolver {
         return lookup.type == .soa || !hasMembers(lookup.question, &lookup)
     }
 
-    /// Whether a name stands for the configured one (`--local`).
+    /// Whether a name is an alias for the one configured with `--local`.
     func isLocalAlias(_ name: [UInt8]) -> Bool { view.localAliases.contains(name) }
 
-    /// What registrations have at a name and below. Outside all domains there is nothing where this is not for
-    /// everybody.
+    /// Returns the tree node for a name. Names outside all domains are hidden if the default namespace has client
+    /// restrictions.
     func node(of name: [UInt8]) -> NameNode? {
         domains.tenant(ofQuestion: name) == nil ? nil : names.node(of: name)
     }
@@ -83,20 +83,20 @@ struct Resolver {
         return look(&lookup) { $0.hasMembers(node) }
     }
 
-    /// A name that exists; nil otherwise.
+    /// Returns the data at `name`, or nil if the name does not exist. Wildcards are not considered.
     func exactPlace(of name: [UInt8]) -> Place? {
         var node = node(of: name)
         let file = zone(of: name).flatMap { zones.zones[$0] }?.find(name, table)
-        // A file bears its names exactly.
+        // A name in a zone file takes precedence over a derived name.
         if let given = node, given.isGiven, let file, file.hasRecords { node = nil }
         return node == nil && file == nil ? nil : Place(node: node, file: file)
     }
 
-    /// Where the records of a name come from: the name itself, or the zone-file wildcard that covers it (RFC 4592).
+    /// Returns the source of a name's records: the name itself, or the zone file wildcard that covers it (RFC 4592).
     func place(of name: [UInt8]) -> Place? { exactPlace(of: name) ?? coveringWildcard(name) }
 
-    /// The same of a name that an answer leads to, as far as the answer may show it: nothing of another tenant's, and
-    /// keys outside all zones to their own tenant alone.
+    /// Like `place(of:)`, for a target that a response for `tenant` refers to. Hides other tenants' names, and shows
+    /// keys outside all zones only to the default tenant.
     func place(of name: [UInt8], for tenant: Int?) -> Place? {
         guard domains.mayShow(name, tenant), tenant == Domains.defaultTenant || zone(of: name) != nil else {
             return nil
@@ -104,8 +104,8 @@ struct Resolver {
         return place(of: name)
     }
 
-    /// The wildcard of a zone file that answers for a name that does not exist: the one below its closest encloser,
-    /// which may be a name that only registrations have.
+    /// Returns the zone file wildcard below a nonexistent name's closest encloser. The encloser may be a name that
+    /// exists only through registrations.
     func coveringWildcard(_ name: [UInt8]) -> Place? {
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }) else { return nil }
         var encloser = name

@@ -27,7 +27,7 @@ extension Resolver {
     /// they add nothing to what `found` has.
     func reverseSections(inZoneAt found: Place?, _ lookup: inout Lookup) -> Sections? {
         let name = lookup.question
-        // A CNAME stands alone (RFC 2317 delegations).
+        // A CNAME excludes other data (RFC 2317 delegations).
         guard found?.file?[.cname] == nil else { return nil }
         if lookup.type == .ptr {
             // A new instance with this address changes the response without changing the tree at this name.
@@ -86,14 +86,14 @@ extension Resolver {
             owner: owner, type: .ptr, ttl: ttl(of: member), deadlineSlot: entry.deadlineSlot, data: .name(target))
     }
 
-    /// Whether who asks may ask for the domains of an entry's tenant.
+    /// Whether the client may query the domains of the entry's tenant.
     private func isTold(_ entry: Entry, _ lookup: Lookup) -> Bool {
         if domains.isOpenToAll { return true }
         guard let tenant = domains.number(of: entry.namespace) else { return false }
         return lookup.notes?.mayAsk(tenant) ?? domains.clients.allow(lookup.client, tenant)
     }
 
-    /// The host of an arpa key as a name, even when it is an address (SkyDNS).
+    /// Returns the host of a reverse key as a name. As in SkyDNS, this applies even to an IPv4 address.
     private static func hostName(_ host: ServiceHost) -> [UInt8]? {
         switch host {
         case .name(let text): TreeName.make(text: text)

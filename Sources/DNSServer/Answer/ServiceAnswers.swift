@@ -1,28 +1,28 @@
 import DNSWire
 import RegistryStore
 
-/// SRV, MX and NS answers: targets with their addresses in the additional section.
+/// SRV, MX and NS responses, with the targets' addresses in the additional section.
 extension Resolver {
-    /// Answers and additionals of one question.
+    /// The record sections of a response.
     struct Sections {
         var answers: [PlainRecord] = []
         var authorities: [PlainRecord] = []
         var additionals: [PlainRecord] = []
-        /// Several answers get one TTL, capped by the configured one (SkyDNS); not zone data, nor chains it does not
-        /// know.
+        /// Whether all answers share one TTL, capped by the configured TTL, as in SkyDNS. False for zone data and for
+        /// alias chains that SkyDNS does not support.
         var unifiesTTL = true
         var isAuthoritative = true
-        /// Whether clients without EDNS get a few of the answers over UDP (Consul).
+        /// Whether UDP clients without EDNS get only a few of the answers, as in Consul.
         var showsFew = false
-        /// What is to be said of the last name, where the answers are a chain of aliases or there are none.
+        /// The status of the last name, if the answers are an alias chain or empty.
         var end = ChainEnd.records
     }
 
-    /// TTL in seconds of addresses that forwarders gave for targets (SkyDNS's rcache_ttl).
+    /// The TTL in seconds for target addresses from upstream (SkyDNS's `rcache_ttl`).
     private static let externalTargetTTL: UInt32 = 60
 
     func serviceRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> Sections {
-        // What has text alone is no target, and so has no share.
+        // A registration with only text has no target and must not count toward the weights.
         let members = members.filter { $0.registration.host != .none }
         var byPriority: [Int: SRVWeights] = [:]
         for member in members {
@@ -66,7 +66,8 @@ extension Resolver {
         return sections
     }
 
-    /// The name servers of the domain: the entries below `ns.dns.<domain>`; one that is no address is passed over.
+    /// Returns the domain's NS records, from the entries below `ns.dns.<domain>`. Entries whose host is not an address
+    /// are skipped.
     func nameServerRecords(owner: [UInt8], _ lookup: inout Lookup) -> Sections {
         guard let name = TreeName.make(labels: [Array("ns".utf8), Array("dns".utf8)], under: owner),
             domains.mayShow(name, lookup.tenant), let node = names.node(of: name)
@@ -86,7 +87,8 @@ extension Resolver {
         return sections
     }
 
-    /// Addresses of a target for the additional section: the member's own, or what its name leads to, once per name.
+    /// Adds a target's addresses to the additional section: the member's own address, or the resolved addresses of its
+    /// host name (once per name).
     private func addAddresses(
         of member: Member, target: [UInt8], seen: inout Set<[UInt8]>, to sections: inout Sections,
         _ lookup: inout Lookup
@@ -131,16 +133,16 @@ extension Resolver {
         }
     }
 
-    /// SRV and MX target: the member's own name, as a host name, for an address host, else the host; stripped as the
-    /// value says.
+    /// Returns the SRV or MX target, with `targetStrip` applied. This is the member's own name in host name form if its
+    /// host is an address, and otherwise the host.
     private func target(of member: Member, _ lookup: inout Lookup) -> [UInt8]? {
         switch member.registration.host {
         case .ipv4, .ipv6:
             var name = TreeName.stripped(member.name, member.registration.targetStrip)
-            // An address must not be said to be that of another tenant's name.
+            // Stripping must not attach the address to another tenant's name.
             if !domains.areOfOne(name, member.name) { name = member.name }
             let target = names.hostName(of: name)
-            // A made name above the question's may become another's without a change below it.
+            // A derived name above the query name can change owner without any change in the queried subtree.
             if name != member.name, target != name { lookup.dependsOnOthers = true }
             return target
         case .name(let text):

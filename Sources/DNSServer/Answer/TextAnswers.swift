@@ -1,7 +1,7 @@
 import DNSWire
 import RegistryStore
 
-/// TXT answers.
+/// TXT responses.
 extension Resolver {
     func textRecords(_ members: [Member], owner: [UInt8], _ lookup: inout Lookup) -> [PlainRecord] {
         let notes = lookup.notes
@@ -14,8 +14,8 @@ extension Resolver {
         }
     }
 
-    /// TXT RDATA of a text, in strings of 255 octets; a trailing empty one is not written (SkyDNS writes it for
-    /// multiples).
+    /// Encodes text as TXT RDATA in 255-byte strings. Unlike SkyDNS, it adds no trailing empty string for multiples of
+    /// 255.
     static func characterStrings(_ text: [UInt8]) -> [UInt8] {
         var rdata: [UInt8] = []
         rdata.reserveCapacity(text.count + text.count / 255 + 1)
@@ -30,7 +30,7 @@ extension Resolver {
         return rdata
     }
 
-    /// A text as SkyDNS sends it: it takes the value for master-file text, so `\DDD` is an octet and `\x` is `x`.
+    /// Decodes master file escapes, as SkyDNS does: `\DDD` is a byte and `\x` is `x`.
     private static func unescaped(_ text: ArraySlice<UInt8>) -> [UInt8] {
         guard text.contains(UInt8(ascii: "\\")) else { return Array(text) }
         var result: [UInt8] = []

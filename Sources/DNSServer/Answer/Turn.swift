@@ -1,27 +1,28 @@
-/// Records of an answer that may begin at any of them, and the one they begin at this time: those before it go behind
-/// the others. So whoever takes the first record gets another one each time, and what is cut shows others each time.
+/// A round-robin rotation of a range of records in a response. The records before the chosen one move to the end, so
+/// clients see a different first record each time and truncation drops different ones.
 ///
-/// Places count records and octets of the body. Without anything to turn, everything stays where it is.
+/// Positions are record indices and byte offsets in the body. An empty rotation leaves everything in place.
 struct Turn {
-    /// The first of the records, the one behind them, and the one that comes first this time.
+    /// The index of the first rotatable record. `end` is one past the last, and `first` is the record that moves to the
+    /// front.
     private let from: Int
     private let end: Int
     private let first: Int
-    /// Where they begin and end in the body, and where the one that comes first stands.
+    /// The byte offset of record `from`. `upper` and `start` are the offsets of `end` and `first`.
     let lower: Int
     let upper: Int
     let start: Int
 
-    /// Nothing is turned.
+    /// Creates an empty rotation.
     @inline(__always)
     init() { (from, end, first, lower, upper, start) = (0, 0, 0, 0, 0, 0) }
 
-    /// Turns the records `from` up to `end` of an answer; `random` says how far.
+    /// Rotates the records in `from..<end` by an amount derived from `random`.
     @inline(__always)
     init(_ block: AnswerBlock, from: Int, end: Int, random: UInt64) {
         self.from = from
         self.end = end
-        // The upper half as a fraction of the count: a division would cost more than all the rest.
+        // Scale the upper 32 bits to the count, because a division would cost more than everything else here.
         first = from &+ Int(truncatingIfNeeded: ((random &>> 32) &* UInt64(truncatingIfNeeded: end &- from)) &>> 32)
         lower = block.start(from)
         upper = block.start(end)
@@ -30,7 +31,7 @@ struct Turn {
 
     @inline(__always) var isTurned: Bool { start > lower }
 
-    /// The number of the record that comes to stand at a place among the records.
+    /// Returns the original index of the record at `place` after rotation.
     @inline(__always)
     func record(at place: Int) -> Int {
         guard place >= from, place < end else { return place }
@@ -38,14 +39,14 @@ struct Turn {
         return record < end ? record : record &- (end &- from)
     }
 
-    /// Where an octet of the body comes to stand.
+    /// Returns the new offset of a body byte after rotation.
     @inline(__always)
     func moved(_ offset: Int) -> Int {
         guard offset >= lower, offset < upper else { return offset }
         return offset >= start ? offset &- start &+ lower : offset &+ upper &- start
     }
 
-    /// How many of the first `answers` records fit into `room` octets, and the octets they take.
+    /// Returns how many of the first `answers` rotated records fit in `room` bytes, and their size.
     func fitting(_ block: AnswerBlock, answers: Int, room: Int) -> (answers: Int, octets: Int) {
         var low = 0
         var high = answers

@@ -1,9 +1,9 @@
 import DNSWire
 import RegistryStore
 
-/// Names that registrations of the dialects have without being in the tree: RFC 2782 service names and DNS-SD browsing.
+/// A name that is synthesized for instances and is not in the tree: RFC 2782 service names and DNS-SD browsing.
 enum VirtualName {
-    /// `_tcp.<rest>`, `_udp.<rest>`, `_dns-sd._udp.<domain>`: names that only have names below them.
+    /// `_tcp.<rest>`, `_udp.<rest>`, `_dns-sd._udp.<domain>`: empty non-terminals.
     case branch(under: [UInt8])
     /// `_S._tcp.<rest>`.
     case service(label: [UInt8], isUDP: Bool, under: [UInt8])
@@ -12,7 +12,7 @@ enum VirtualName {
     /// `_services._dns-sd._udp.<domain>` (RFC 6763 section 9).
     case browsing(domain: [UInt8])
 
-    /// nil for ordinary names, and for zones that hold no registrations (`domain` nil).
+    /// Returns nil for ordinary names, and if `domain` is nil because the zone is not a registry domain.
     init?(_ name: [UInt8], domain: [UInt8]?) {
         guard let domain else { return nil }
         let labels = TreeName.labels(of: name).map(Array.init)
@@ -47,7 +47,7 @@ enum VirtualName {
 }
 
 extension Resolver {
-    /// Answers a virtual name; what the tree has under the same name is added (`found`).
+    /// Resolves a virtual name. Registrations in the tree under the same name (`found`) are included.
     func findVirtual(
         _ name: VirtualName, found: Place?, zone: Int, _ lookup: inout Lookup
     ) -> Finding {
@@ -83,7 +83,7 @@ extension Resolver {
         } else {
             sections = self.sections(of: members, owner: lookup.question, &lookup)
             if lookup.type == .txt, sections.answers.isEmpty, owner != nil, !members.isEmpty {
-                // DNS-SD instances always have a TXT record, if only an empty string (RFC 6763 section 6.1).
+                // A DNS-SD instance always has a TXT record, even if it is empty (RFC 6763 section 6.1).
                 sections.answers = [
                     .init(owner: lookup.question, type: .txt, ttl: configuration.minTTL, data: .bytes([0]))
                 ]
@@ -92,7 +92,7 @@ extension Resolver {
         return .sections(sections, found == nil ? .asked : nil)
     }
 
-    /// Instances of a service whose endpoint is of the asked kind, at `<service>.<under>`.
+    /// Returns the instances at `<service>.<under>` whose endpoint uses the queried protocol.
     private func serviceMembers(
         _ label: [UInt8], isUDP: Bool, under: [UInt8], _ lookup: inout Lookup,
         where isWanted: (Member) -> Bool = { _ in true }
@@ -101,7 +101,7 @@ extension Resolver {
             let node = names.node(of: name),
             var own = look(&lookup, { $0.ownName(of: node) }).flatMap(ServiceLabel.init)
         else { return [] }
-        // The name may be a tag's as well.
+        // A tag may have the same name as the service.
         return members(below: node, &lookup) { member in
             guard let instance = member.registration.instance, Self.isUDP(instance) == isUDP else { return nil }
             return own.isOf(instance.service) && isWanted(member) ? member : nil
@@ -117,13 +117,14 @@ extension Resolver {
         }
     }
 
-    /// `_S._tcp.<domain>` and `_S._udp.<domain>` of the services right below the domain, within the bound of samples.
+    /// Returns `_S._tcp.<domain>` and `_S._udp.<domain>` for the services directly below the domain, up to the sample
+    /// limit.
     private func browsedServices(domain: [UInt8], _ lookup: inout Lookup) -> [[UInt8]] {
         guard let top = node(of: domain), canWalk(below: top, &lookup) else { return [] }
         let instances = look(&lookup) { $0.instances(below: top) }
         if !instances.isWhole { lookup.showsPart() }
         var found = Set<[UInt8]>()
-        // Instances of one service come behind each other.
+        // The instances of one service are adjacent.
         var service: (node: NameNode, own: ServiceLabel?, label: [UInt8]?)?
         for instance in instances.elements {
             if service?.node != instance.name {

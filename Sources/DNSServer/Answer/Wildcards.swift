@@ -1,14 +1,14 @@
 import DNSWire
 import RegistryStore
 
-/// A question name with SkyDNS's wildcards: labels `*` and `any` match exactly one level each.
+/// A query name with SkyDNS wildcards. Each `*` or `any` label matches exactly one label.
 struct WildcardPattern {
-    /// The labels before the first wildcard, seen from the root: the name the search starts at.
+    /// The suffix that contains no wildcard. The search starts here.
     let base: [UInt8]
-    /// The labels below the base, in the order of descent; nil matches any label.
+    /// The labels below `base`, from the top down. Nil matches any label.
     let descent: [[UInt8]?]
 
-    /// nil when the folded name has no wildcard below the apex of its zone, whose own labels are none.
+    /// Returns nil if the lowercased name has no wildcard below the zone's apex. The apex's own labels never count.
     init?(_ name: [UInt8], in zone: ServedZone) {
         let labels = TreeName.labels(of: name).map(Array.init)
         let below = labels.dropLast(TreeName.labelCount(zone.authority.apex))
@@ -20,14 +20,16 @@ struct WildcardPattern {
 
     static func isWildcard(_ label: [UInt8]) -> Bool { label == [UInt8(ascii: "*")] || label == Array("any".utf8) }
 
-    /// Whether it is for all that is below its base: `any.web.skydns.local`.
+    /// Whether the pattern matches everything below `base`, as in `any.web.skydns.local`.
     var isOfAll: Bool { descent.count == 1 }
 
-    /// Under which type the answer to such a question is published at the base, and goes with whatever changes below:
-    /// one that `QueryParser` lets no question have, so that nobody finds it by asking for the base. nil: it is not
-    /// published there.
+    /// Returns the pseudo-type under which a match-all response is cached at the base node, or nil if it is not cached
+    /// there.
     ///
-    /// - Parameter length: octets of the wildcard, since records point to places behind it.
+    /// Caching it at the base means that any change below invalidates it. `QueryParser` rejects these types, so a query
+    /// for the base itself never finds the response.
+    ///
+    /// - Parameter length: The length of the wildcard label, which compression pointers depend on.
     static func keptType(_ type: RRType, length: Int) -> RRType? {
         switch (type, length) {
         case (.a, 1): .tkey
@@ -40,13 +42,13 @@ struct WildcardPattern {
         }
     }
 
-    /// The same for the question that is looked up.
+    /// Returns the pseudo-type for the query of `lookup`.
     static func keptType(_ lookup: Lookup) -> RRType? { keptType(lookup.type, length: Int(lookup.question[0])) }
 }
 
 extension Resolver {
-    /// Registrations a pattern matches, deeper keys included. NXDOMAIN only when its base does not exist. `isNew`: the
-    /// question's name is nowhere else.
+    /// Finds the registrations that a pattern matches, including deeper keys. The result is NXDOMAIN only if the base
+    /// does not exist. `isNew` is true if the query name does not exist literally.
     func findWildcard(_ pattern: WildcardPattern, isNew: Bool, zone: Int, _ lookup: inout Lookup) -> Finding {
         guard let base = node(of: pattern.base) else {
             guard exactPlace(of: pattern.base) != nil else { return .nxdomain(zone: zone) }
@@ -59,7 +61,7 @@ extension Resolver {
         lookup.notes?.notePattern()
         var members: [Member] = []
         if look(&lookup, { $0.isLeaf(base) }) {
-            // SkyDNS reads the base first; a leaf is the answer itself.
+            // SkyDNS reads the base first and, if it is a leaf, returns it.
             members = self.members(below: base, &lookup)
         } else {
             match(base, pattern.descent[...], &members, &lookup)
@@ -75,7 +77,7 @@ extension Resolver {
         _ node: NameNode, _ descent: ArraySlice<[UInt8]?>, _ members: inout [Member], _ lookup: inout Lookup
     ) {
         guard members.count < ViewTree.sampleMembers, lookup.hasStepsLeft else {
-            // The walk is bounded as aggregates are: part of a very large set, for a moment.
+            // Apply the same limit as for aggregates: return a briefly cached sample.
             return lookup.showsPart()
         }
         guard let label = descent.first else {

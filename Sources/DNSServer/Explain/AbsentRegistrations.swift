@@ -1,25 +1,26 @@
 import DNSWire
 import RegistryStore
 
-/// Registrations that would be at a name if the DNS answered them, and those that have gone from there lately.
+/// Finds the registrations that are missing from a response because they are not served or were recently removed.
 struct AbsentRegistrations {
     private let registry: Registry
     private let names: EntryNames
     private let made: MadeNames
     private let namespace: Namespace
-    /// The labels of the name from the root, without those of the dialects (`_web._tcp`).
+    /// The query name's labels from the root, without virtual labels such as `_tcp`.
     private let asked: [[UInt8]]
     private let domainLabels: Int
 
-    /// Services that may be meant, and registrations that are looked at of each, or of all.
+    /// The maximum number of matching services to search. The next two limit the service names and the entries per key
+    /// range.
     private static let servicesMax = 4
     private static let namesMax = 10_000
     private static let entriesMax = 1024
-    /// Changes that are looked at for what has gone.
+    /// The number of recent changes searched for removals.
     private static let changesMax: Int64 = 1024
     private static let shownMax = 20
 
-    /// Nil where the namespace has no registrations: outside of its domains.
+    /// Returns nil if the name is outside all domains or cannot refer to instances.
     init?(of question: [UInt8], _ view: DNSView, _ registry: Registry, _ namespace: Namespace) {
         guard let start = view.domains.octetsBeforeDomain(question) else { return nil }
         let domain = Array(question[start...])
@@ -40,7 +41,7 @@ struct AbsentRegistrations {
         domainLabels = TreeName.labelCount(domain)
     }
 
-    /// Those that are registered and not answered, each with the reason.
+    /// Returns the registrations that exist but are not served, each with the reason.
     func silent() -> [(entry: Entry, why: String)] {
         var found: [(entry: Entry, why: String)] = []
         for entry in candidates() where !entry.isAnswered {
@@ -52,7 +53,7 @@ struct AbsentRegistrations {
         return found
     }
 
-    /// Those that have gone lately, the last one first.
+    /// Returns the recent removals, newest first.
     func gone() -> [Change] {
         var found: [[UInt8]: Change] = [:]
         for change in changes() where change.namespace == namespace {
@@ -70,7 +71,7 @@ struct AbsentRegistrations {
         do {
             return try registry.changes(after: start, limit: Int(Self.changesMax)).flatMap(\.changes)
         } catch .compacted(let oldest) {
-            // Fewer are kept.
+            // Older changes have been compacted.
             let kept = try? registry.changes(after: max(start, oldest - 1), limit: Int(Self.changesMax))
             return kept?.flatMap(\.changes) ?? []
         } catch {
@@ -78,7 +79,8 @@ struct AbsentRegistrations {
         }
     }
 
-    /// Registrations of the services that the name may mean; when it means none, the first of all.
+    /// Returns the registrations of the services that the name may refer to. If there are none, returns the namespace's
+    /// first entries.
     private func candidates() -> [Entry] {
         let labels = asked.dropFirst(domainLabels).prefix(2)
         let layout = registry.layout
@@ -97,7 +99,7 @@ struct AbsentRegistrations {
         }
     }
 
-    /// Whether one of some names is the asked one or below it.
+    /// Whether any of `names` is at or below the query name.
     private func isAsked(_ names: [[UInt8]]) -> Bool {
         names.contains { name in
             let labels = TreeName.labels(of: name).reversed()
@@ -105,7 +107,7 @@ struct AbsentRegistrations {
         }
     }
 
-    /// Whether a label of a question means one of the tree.
+    /// Whether a query label matches a tree label.
     private func isMeant(_ asked: [UInt8], _ label: ArraySlice<UInt8>) -> Bool {
         WildcardPattern.isWildcard(asked) || label.elementsEqual(asked) || TreeLabel.plain(label) == asked
             || TreeLabel.host(label) == asked || TreeLabel.ascii(label) == asked

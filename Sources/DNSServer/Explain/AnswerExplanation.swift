@@ -1,53 +1,53 @@
 package import DNSWire
 package import RegistryStore
 
-/// An answer of the DNS, and why it is what it is.
+/// A DNS response together with the reasons for it.
 package struct AnswerExplanation: Sendable {
-    /// Where an answer comes from.
+    /// The origin of a response.
     package enum Source: String, CaseIterable, Sendable {
-        /// What is registered, or that nothing is.
+        /// The registry, including negative responses for its domains.
         case registry
-        /// The file of a zone.
+        /// A zone file.
         case zone
-        /// Another server that was asked for it.
+        /// An upstream or stub zone server.
         case forward
-        /// What another server has said before.
+        /// The cache of upstream responses.
         case cache
-        /// What this server knows by itself, as of `localhost`.
+        /// Built-in data, such as `localhost`.
         case local
-        /// Nothing: the question was refused, or could not be answered.
+        /// The query was refused or failed.
         case none
     }
 
-    /// The answer as it goes over TCP.
+    /// The response as it would be sent over TCP.
     package let message: Message
     package let source: Source
     package let reasons: [AnswerReason]
 }
 
-/// One reason, as a sentence for people.
+/// One human-readable reason for a response.
 package struct AnswerReason: Sendable {
-    /// What a reason is about: programs tell reasons apart by these words.
+    /// The topic of a reason. The raw values are stable identifiers for programs.
     package enum Subject: String, CaseIterable, Sendable {
         /// The domain or zone that the name is in.
         case domain
-        /// How the name leads to what it has.
+        /// How the name maps to its data.
         case name
-        /// A registration that the answer has.
+        /// A registration that is included in the response.
         case instance
-        /// A registration that it does not have.
+        /// A registration that is omitted.
         case leftOut = "left_out"
         /// Records of a zone file.
         case record
-        /// A name that leads to another one.
+        /// An alias that was followed.
         case alias
-        /// A large set, of which the answer shows a part.
+        /// Sampling or truncation of a large set.
         case part
         /// How long the answer may be cached.
         case ttl
-        /// Other servers.
+        /// Forwarding.
         case forward
-        /// Who may ask.
+        /// Client restrictions.
         case access
         /// Why there are no records.
         case nothing

@@ -1,18 +1,18 @@
 import DNSWire
 import RegistryStore
 
-/// The notes as sentences.
+/// Formats the notes as sentences.
 extension AnswerNotes {
-    /// What the sentences say beside the notes.
+    /// The information that the sentences need in addition to the notes.
     struct Context: Sendable {
         let type: RRType
         let configuration: ViewConfiguration
         let deadlines: LeaseDeadlines
-        /// Monotonic milliseconds.
+        /// The current time in monotonic milliseconds.
         let now: Int64
     }
 
-    /// Registrations of each kind that have a sentence of their own.
+    /// The maximum number of included instances, and of omitted ones, that get their own sentence.
     private static let instancesMax = 50
 
     func reasons(_ context: Context) -> [AnswerReason] {
@@ -46,7 +46,7 @@ extension AnswerNotes {
         return reasons
     }
 
-    /// A registration as people know it: service and id, or its key.
+    /// Returns a registration's display name: `service/id`, or its key.
     func label(_ entry: Entry) -> String {
         entry.identity.map { "\($0.service)/\($0.id)" } ?? String(decoding: entry.key, as: UTF8.self)
     }
@@ -74,7 +74,7 @@ extension AnswerNotes {
         return text + "; " + life(of: member, context) + "."
     }
 
-    /// How the name has led to a registration.
+    /// Describes how the query name matched a registration.
     private func way(to candidate: Candidate, _ contents: Contents) -> String {
         let member = candidate.member
         guard let top = candidate.top else { return "by its address" }
@@ -95,7 +95,7 @@ extension AnswerNotes {
         }
     }
 
-    /// What each wildcard of the question has stood for; nil when names do not lie above each other.
+    /// Describes what each wildcard in the query matched, or returns nil if the names don't line up.
     private func wildcardMeanings(_ member: Member) -> String? {
         let asked = TreeName.labels(of: question).reversed().map(Array.init)
         let found = Array(TreeName.labels(of: member.name).reversed())
@@ -107,7 +107,7 @@ extension AnswerNotes {
         return meanings.isEmpty ? nil : meanings.reversed().joined(separator: " and ")
     }
 
-    /// How long its records may be cached, and why.
+    /// Describes a registration's TTL and where it comes from.
     private func life(of member: Member, _ context: Context) -> String {
         let own = Int64(member.registration.ttl)
         let slot = member.entry.deadlineSlot
@@ -122,7 +122,7 @@ extension AnswerNotes {
         return "its TTL of \(seconds) s is the time left on its lease"
     }
 
-    /// Why a registration at the name has no record in the answer.
+    /// Describes why a matching registration has no record in the response.
     private func absence(
         of candidate: Candidate, twin: Entry?, _ contents: Contents, _ context: Context
     ) -> String {

@@ -2,15 +2,15 @@ import DNSWire
 import RegistryStore
 import Synchronization
 
-/// What an answer rests on, noted by those who compose it while somebody asks why. For clients of the DNS there are no
-/// notes, and nobody pays for them.
+/// Collects the facts behind a response while it is composed for `Explainer`. Ordinary queries have no notes and pay
+/// nothing for them.
 ///
-/// The notes know for which tenant they are: other tenants' registrations are not in them.
+/// The notes belong to one tenant and never include another tenant's registrations.
 final class AnswerNotes: Sendable {
-    /// A registration that was found, and what became of it.
+    /// A registration that the lookup found, and whether it was used.
     struct Candidate: Sendable {
         let member: Member
-        /// The name at which it was looked for, with the labels of the tree; nil when its address has led there.
+        /// The name that was searched, in tree labels. Nil if the registration was found by its address.
         let top: [UInt8]?
         var use = Use.open
     }
@@ -30,35 +30,35 @@ final class AnswerNotes: Sendable {
     }
 
     struct Contents: Sendable {
-        /// In the order in which they were found.
+        /// The candidates in the order they were found.
         var candidates: [Candidate] = []
-        /// Where they stand.
+        /// Maps each entry to its index in `candidates`.
         fileprivate var places: [ObjectIdentifier: Int] = [:]
         var reasons: [AnswerReason] = []
         fileprivate var texts: Set<String> = []
         var source: AnswerExplanation.Source?
-        /// Whether the question has SkyDNS's wildcards.
+        /// Whether the query contains SkyDNS wildcards.
         var isPattern = false
         var hasUniformTTL = false
-        /// Kind of the endpoints that the question is for: `_udp` or `_tcp`.
+        /// True for a `_udp` query, false for `_tcp`, and nil otherwise.
         var isForUDP: Bool?
     }
 
-    /// Registrations that are looked at for their reasons, as many as a sample has.
+    /// The maximum number of candidates, which equals the sample size.
     private static let candidatesMax = ViewTree.sampleMembers
-    /// Aliases, records and the like.
+    /// The maximum number of other reasons, such as aliases and records.
     private static let reasonsMax = 100
 
     let domains: Domains
     let made: MadeNames
     let question: [UInt8]
-    /// Who asks; nil when the namespace has no domain.
+    /// The requesting tenant, or nil if its namespace has no domain.
     let tenant: Int?
-    /// Whether the tenant may be told more than the answer: the name is in no other tenant's domain.
+    /// Whether the tenant may see details, which is true unless the name is in another tenant's domain.
     let isOwn: Bool
     private let state = Mutex(Contents())
 
-    /// - Parameter question: folded.
+    /// - Parameter question: The lowercased query name.
     init(_ question: [UInt8], domains: Domains, made: MadeNames, tenant: Int?) {
         self.question = question
         self.domains = domains
@@ -67,12 +67,12 @@ final class AnswerNotes: Sendable {
         isOwn = domains.owner(of: question).map { $0 == tenant } ?? true
     }
 
-    /// Whether the tenant may ask for names of a domain: of its own, and of those that everybody may ask for.
+    /// Whether the tenant may query the domains of `owner`: its own, or those without client restrictions.
     func mayAsk(_ owner: Int) -> Bool { owner == tenant || domains.isOpen(owner) }
 
     var contents: Contents { state.withLock { $0 } }
 
-    /// Forgets everything, since the answer is composed once more.
+    /// Resets the notes before the response is composed again.
     func begin() { state.withLock { $0 = Contents() } }
 
     func note(_ subject: AnswerReason.Subject, _ text: String) {
@@ -83,16 +83,16 @@ final class AnswerNotes: Sendable {
         }
     }
 
-    /// The first that says where the answer comes from counts.
+    /// Records the origin of the response. The first call wins.
     func settle(_ source: AnswerExplanation.Source) { state.withLock { $0.source = $0.source ?? source } }
 
-    // MARK: registrations
+    // MARK: Registrations
 
-    /// Registrations at a name and below, before anything is left out.
+    /// Records the registrations at or below a name, before any filtering.
     ///
     /// - Parameters:
-    ///   - top: the name that the node bears.
-    ///   - total: how many there are when these are a part.
+    ///   - top: The node's original name.
+    ///   - total: The size of the whole set, if `members` is a sample.
     func find(_ members: [Member], at node: NameNode, named top: [UInt8]?, of total: Int?) {
         let top = top ?? node.name
         if node.name != top { noteMade(node.name, of: top) }
@@ -120,7 +120,8 @@ final class AnswerNotes: Sendable {
         note(.name, "\(name) stays reserved while its instances are unhealthy, and for an hour after the last is gone.")
     }
 
-    /// Notes why some of several registrations are not used. Of a question for all types one answer is enough.
+    /// Records why the members that are not in `kept` were omitted. In an ANY query, a member used for any type stays
+    /// included.
     private func leaveOut(_ members: [Member], but kept: [Member], _ why: (Member) -> String) {
         guard kept.count < members.count else { return }
         let stay = Set(kept.map { ObjectIdentifier($0.entry) })
@@ -134,7 +135,8 @@ final class AnswerNotes: Sendable {
         }
     }
 
-    /// The place of a registration among the candidates; nil when it is another tenant's, or one too many.
+    /// Returns a registration's index in the candidates, adding it if needed. Returns nil if it belongs to another
+    /// tenant or the list is full.
     private func place(of member: Member, _ top: [UInt8]?, _ state: inout Contents) -> Int? {
         guard isOwn, domains.number(of: member.entry.namespace) == tenant else { return nil }
         let id = ObjectIdentifier(member.entry)
@@ -145,7 +147,7 @@ final class AnswerNotes: Sendable {
         return state.candidates.count - 1
     }
 
-    /// Registrations of which SkyDNS's groups leave some out.
+    /// Records the registrations that SkyDNS's group rule omitted.
     func group(_ members: [Member], _ kept: [Member]) {
         let group = kept.lazy.map(\.registration.group).first { !$0.isEmpty } ?? ""
         leaveOut(members, but: kept) { member in
@@ -153,7 +155,7 @@ final class AnswerNotes: Sendable {
         }
     }
 
-    /// A registration that has a record in the answer.
+    /// Records that a registration is included in the response.
     func use(_ member: Member, priority: Int? = nil, weights: SRVWeights? = nil) {
         settle(.registry)
         state.withLock { state in
@@ -164,12 +166,12 @@ final class AnswerNotes: Sendable {
 
     func notePattern() { state.withLock { $0.isPattern = true } }
 
-    /// Of several records each has the shortest TTL of all.
+    /// Records that all answers use the shortest TTL among them.
     func noteUniformTTL() { state.withLock { $0.hasUniformTTL = true } }
 
-    // MARK: names
+    // MARK: Names
 
-    /// The zone that the question's name is in.
+    /// Records the zone that contains the query name.
     func note(_ zone: ServedZone) {
         let authority = zone.authority
         let name = text(question)
@@ -189,13 +191,13 @@ final class AnswerNotes: Sendable {
         if !authority.isKnown { note(.domain, "The zone file for \(apex) failed to load.") }
     }
 
-    /// The question is for the name of this machine's own address.
+    /// Records that the query is for the reverse name of a loopback address.
     func noteLocalAddress() {
         settle(.local)
         note(.domain, "\(text(question)) is the reverse name of a loopback address.")
     }
 
-    /// Records of a zone's file.
+    /// Records the use of an RRset from a zone file.
     func note(_ file: FileName, _ type: RRType, at owner: [UInt8]) {
         if file.zone.authority.apex != Localhost.name { settle(.zone) }
         let place = text(file.node.name)
@@ -259,7 +261,7 @@ final class AnswerNotes: Sendable {
         }
     }
 
-    /// A name as it is asked for, without a dot at its end.
+    /// Formats a name as a client would query it, without the trailing dot.
     func text(_ name: [UInt8]) -> String {
         let asked = (try? OwnerName(wire: name)) ?? made.plain(name).flatMap { try? OwnerName(wire: $0) }
         return asked?.textWithoutFinalDot ?? "?"

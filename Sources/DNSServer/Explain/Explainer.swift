@@ -5,11 +5,11 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// Answers questions as the DNS does, by the same code, and says why.
+/// Resolves a query with the same code as the DNS server, and explains the result.
 ///
-/// It has an engine of its own, so that the DNS never waits for it. Who asks is a tenant, from wherever: it is told
-/// what its own clients hear, and of other tenants what everybody hears. Names of others are asked for at the
-/// forwarders only for those whose own questions would be.
+/// It has its own engine, so it never blocks DNS queries. The caller is identified by its tenant: it sees what the
+/// tenant's own clients see, and only the unrestricted names of other tenants. External names are forwarded only if the
+/// caller's address is allowed recursion.
 final class Explainer: Sendable {
     private let view: DNSView
     private let registry: Registry
@@ -32,7 +32,7 @@ final class Explainer: Sendable {
         self.clock = clock
     }
 
-    /// - Parameter client: the address that is asked from.
+    /// - Parameter client: The caller's address.
     func explain(
         _ question: Question, for namespace: Namespace, from client: ClientAddress
     ) async -> AnswerExplanation {
@@ -41,7 +41,7 @@ final class Explainer: Sendable {
             tenant: view.domains.number(of: namespace))
         let octets = await answer(question, notes, client)
         guard let message = try? Message(reading: octets) else {
-            // The engine is silent for queries that are answers, and this is none.
+            // Not expected: the engine stays silent only for messages that are not queries.
             return AnswerExplanation(message: Self.failure(question), source: .none, reasons: [])
         }
         return AnswerExplanation(
@@ -52,7 +52,7 @@ final class Explainer: Sendable {
         Message(id: 0, flags: .response, rcode: .servFail, questions: [question])
     }
 
-    // MARK: the answer
+    // MARK: Resolving
 
     private func answer(
         _ question: Question, _ notes: AnswerNotes, _ client: ClientAddress
@@ -91,10 +91,10 @@ final class Explainer: Sendable {
             bytes: query, deferral: .forward, transport: .tcp, path: .tcp(MessageEnds(), { _ in }))
     }
 
-    /// Has the question asked elsewhere, and notes where.
+    /// Forwards the query and records where the response came from.
     private func ask(_ query: [UInt8], _ notes: AnswerNotes, _ client: ClientAddress) async -> [UInt8] {
         let query = Self.deferred(query)
-        // Over UDP first, as for most clients: not every server answers over TCP.
+        // Try UDP first, as for most clients, because not every server supports TCP.
         guard var request = ForwardRequest(query: query.bytes, transport: .udp, limit: 65_535) else {
             return deferred.failure(.formErr, nil, query)
         }
@@ -161,7 +161,7 @@ final class Explainer: Sendable {
         networks.map(\.description).joined(separator: ", ")
     }
 
-    // MARK: the reasons
+    // MARK: Reasons
 
     private func source(of message: Message, _ notes: AnswerNotes) -> AnswerExplanation.Source {
         switch message.rcode {
@@ -203,7 +203,7 @@ final class Explainer: Sendable {
         return reasons
     }
 
-    /// Registrations that the DNS does not answer at the name, and those that were there.
+    /// Returns reasons for matching registrations that are not served or were recently removed.
     private func absences(_ namespace: Namespace, _ notes: AnswerNotes) -> [AnswerReason] {
         guard let absent = AbsentRegistrations(of: notes.question, view, registry, namespace) else { return [] }
         let silent = absent.silent().map { entry, why in
@@ -212,14 +212,14 @@ final class Explainer: Sendable {
         return silent
             + absent.gone().compactMap { change in
                 guard let entry = change.previous else { return nil }
-                // Nobody tells when a lease has ended, nor when an earlier process has removed something.
+                // The time is unknown for lease expiry and for changes made by an earlier process.
                 let time = change.unixMilliseconds.map { " at " + CivilTime(unixMilliseconds: $0).rfc3339 } ?? ""
                 let how = change.kind == .expiry ? "expired because its lease was not renewed" : "was deregistered"
                 return AnswerReason(.leftOut, "\(notes.label(entry)) \(how)\(time).", entry: entry)
             }
     }
 
-    /// Why there are no records.
+    /// Describes why the response has no answers.
     private func nothing(_ message: Message, _ question: Question, _ name: String) -> String {
         let type = question.type
         switch message.rcode {
@@ -246,7 +246,7 @@ final class Explainer: Sendable {
 }
 
 extension ClientNetwork: CustomStringConvertible {
-    /// In CIDR form.
+    /// The network in CIDR notation.
     package var description: String {
         let octets = octets
         let text =

@@ -1,28 +1,28 @@
 import DNSWire
 
-/// What identifies a question to the cache and to merging: folded name, type, class, DO and CD.
+/// The key for caching and coalescing forwarded queries: the lowercased name, type, class, DO and CD.
 struct QuestionKey: Hashable, Sendable {
-    /// The question section's octets, folded, and one octet of flags. A name's length octets are below 64 and never
-    /// look like letters; type and class are not folded.
+    /// The question section with its name lowercased, followed by a flags byte. Label lengths are below 64, so
+    /// lowercasing never changes them.
     private let octets: [UInt8]
 
-    /// The folded name in wire form, and behind it the flags, by which the answers differ.
+    /// The lowercased name in wire format, followed by the flags byte.
     var name: [UInt8] { octets.dropLast(5) + octets.suffix(1) }
-    /// Of the question section.
+    /// The length of the question section in bytes.
     var questionLength: Int { octets.count - 1 }
-    /// Of the question.
+    /// The query type.
     var type: RRType {
         let octets = octets.suffix(5)
         return RRType(rawValue: UInt16(octets[octets.startIndex]) << 8 | UInt16(octets[octets.startIndex + 1]))
     }
 
-    /// The last octet of `name`.
+    /// Returns the flags byte that ends `name`.
     @inline(__always)
     static func flags(dnssecOK: Bool, checkingDisabled: Bool) -> UInt8 {
         (dnssecOK ? 1 : 0) | (checkingDisabled ? 2 : 0)
     }
 
-    /// `question` is one question in wire form, uncompressed.
+    /// `question` is one uncompressed question in wire format.
     init(question: [UInt8], dnssecOK: Bool, checkingDisabled: Bool) {
         var octets = question
         for place in 0..<max(0, question.count - 4) where octets[place] &- 0x41 < 26 { octets[place] |= 0x20 }
@@ -31,25 +31,23 @@ struct QuestionKey: Hashable, Sendable {
     }
 }
 
-/// A bounded map in order of use: at the bound the entry unused for longest goes. O(1) per operation.
+/// An LRU cache with O(1) operations, limited by both entry count and total size. Not thread-safe.
 ///
-/// Two bounds hold at once, the number of entries and the sum of their octets. Not thread-safe.
-///
-/// Values may be used without the cache (`KeptAnswers`): it asks for that before an entry goes because of a bound, and
-/// tells of each that has gone.
+/// Values can also be read through `KeptAnswers`, which bypasses this cache. It therefore calls `wasUsed` before
+/// evicting an entry, and `hasGone` after removing one.
 struct AnswerCache<Value> {
     private struct Slot {
         var key: QuestionKey
         var value: Value
         var octets: Int
-        /// Places of the neighbours in the order of use, `none` at the ends.
+        /// The slot indices of the neighbours in the LRU list, or `none` at either end.
         var newer: Int
         var older: Int
     }
 
     private static var none: Int { -1 }
 
-    /// So many that have been used meanwhile are passed over before one goes at a bound, at most.
+    /// The maximum number of recently used entries that one eviction skips.
     private static var passedOverMax: Int { 16 }
 
     private var capacity: Int
@@ -61,14 +59,13 @@ struct AnswerCache<Value> {
     private var newest = Self.none
     private var oldest = Self.none
 
-    /// The sum of the octets of all entries.
+    /// The total size of all entries in bytes.
     private(set) var octets = 0
-    /// Entries that went because of a bound.
+    /// The number of entries evicted to stay within the limits.
     private(set) var evictions = 0
-    /// Entries held.
     var count: Int { places.count }
 
-    /// `capacity` 0 keeps nothing.
+    /// A `capacity` of 0 disables the cache.
     init(
         capacity: Int, octetsMax: Int, wasUsed: @escaping @Sendable (QuestionKey) -> Bool = { _ in false },
         hasGone: @escaping @Sendable (QuestionKey) -> Void = { _ in }
@@ -79,7 +76,7 @@ struct AnswerCache<Value> {
         self.hasGone = hasGone
     }
 
-    /// Drops the entry unused for longest.
+    /// Evicts the least recently used entry.
     private mutating func evict() {
         var passedOver = 0
         while passedOver < Self.passedOverMax, oldest != newest, wasUsed(slots[oldest].key) {
@@ -92,13 +89,13 @@ struct AnswerCache<Value> {
         evictions += 1
     }
 
-    /// Keeps no more than so many from now on; the entries unused for longest go.
+    /// Changes the capacity, evicting entries if necessary.
     mutating func setCapacity(_ capacity: Int) {
         self.capacity = max(0, capacity)
         while count > self.capacity, oldest != Self.none { evict() }
     }
 
-    /// The value for `key`, which becomes the one used last.
+    /// Returns the value for `key` and marks it as the most recently used.
     mutating func value(for key: QuestionKey) -> Value? {
         guard let place = places[key] else { return nil }
         if place != newest {
@@ -108,8 +105,8 @@ struct AnswerCache<Value> {
         return slots[place].value
     }
 
-    /// Keeps `value`, replacing the one of this key. A value larger than an eighth of the bound is not kept, so that
-    /// one answer cannot sweep out the others.
+    /// Inserts or replaces the value for `key`. A value larger than an eighth of the size limit is not cached, so that
+    /// one response cannot flush the others.
     mutating func insert(_ value: Value, octets size: Int, for key: QuestionKey) {
         remove(key)
         guard capacity > 0, size <= octetsMax / 8 else { return }
@@ -123,7 +120,7 @@ struct AnswerCache<Value> {
 
     func has(_ key: QuestionKey) -> Bool { places[key] != nil }
 
-    /// Changes a value in place; its octets and its place in the order stay.
+    /// Modifies a value in place without changing its size or LRU position.
     mutating func update(_ key: QuestionKey, _ change: (inout Value) -> Void) {
         guard let place = places[key] else { return }
         change(&slots[place].value)
@@ -135,7 +132,7 @@ struct AnswerCache<Value> {
         hasGone(key)
         unlink(place)
         octets -= slots[place].octets
-        // The last slot moves into the gap, so that slots are always dense.
+        // Move the last slot into the gap to keep the array dense.
         let last = slots.count - 1
         if place != last {
             let moved = slots[last]
@@ -147,7 +144,7 @@ struct AnswerCache<Value> {
         slots.removeLast()
     }
 
-    /// The keys from the one used last to the oldest.
+    /// The keys from most to least recently used.
     var keysByUse: [QuestionKey] {
         var keys: [QuestionKey] = []
         var place = newest

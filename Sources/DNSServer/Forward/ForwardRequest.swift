@@ -2,31 +2,31 @@ package import DNSClient
 package import DNSWire
 import NIOCore
 
-/// A client's question on its way to upstream servers, and how the answer must look.
+/// A client's query to be forwarded, and the constraints on its response.
 package struct ForwardRequest: Sendable {
-    /// The id to answer with.
+    /// The client's message ID.
     package let id: UInt16
-    /// The question as asked, letter case kept.
+    /// The question in the client's letter case.
     package let question: Question
     package let recursionDesired: Bool
     package let checkingDisabled: Bool
     package let dnssecOK: Bool
-    /// Whether the answer carries an OPT record.
+    /// Whether the response must include an OPT record.
     package let hasEDNS: Bool
-    /// How the client came, and so how upstream servers are asked first.
+    /// The client's transport, which is also tried first upstream.
     package let transport: DNSTransport
-    /// The most octets of the answer; what does not fit is cut with TC.
+    /// The maximum response size in bytes. Longer responses are truncated.
     package let limit: Int
-    /// Whether addresses begin with another one each time (round robin).
+    /// Whether addresses are rotated (round robin).
     package var turnsAddresses = false
-    /// The question section's octets, echoed as they came.
+    /// The raw question section, which is echoed in the response.
     let questionOctets: [UInt8]
-    /// What the cache and merging know the question by.
+    /// The key for caching and coalescing.
     let key: QuestionKey
-    /// Why not every server may be asked, if so.
+    /// Set if the name is a special-use name that restricts forwarding.
     let specialName: SpecialName?
 
-    /// Takes over a query that was parsed from `message`; nil when it is not one to be answered.
+    /// Creates a request from a query parsed from `message`. Returns nil if the query should not be answered.
     package init?(parsed: ParsedQuery, message: RawSpan, transport: DNSTransport, limit: Int) {
         guard parsed.disposition.isAnswered, parsed.hasQuestion, parsed.questionEnd <= message.byteCount else {
             return nil
@@ -42,16 +42,16 @@ package struct ForwardRequest: Sendable {
             transport: transport, limit: limit)
     }
 
-    /// Parses a client's raw message; nil when it is not one to be answered.
+    /// Parses a client's raw message. Returns nil if the query should not be answered.
     package init?(query: [UInt8], transport: DNSTransport, limit: Int) {
-        // The parser may look at some octets after the end.
+        // The parser may read a few bytes past the end.
         let padded = query + [UInt8](repeating: 0, count: 16)
         let octets = padded.span.octets
         self.init(
             parsed: QueryParser.parse(octets, length: query.count), message: octets, transport: transport, limit: limit)
     }
 
-    /// A question of this server's own, for chains and targets.
+    /// Creates an internal request for resolving an alias or a target.
     init(lookup name: DomainName, type: RRType) {
         let question = Question(name: name, type: type)
         let number = type.rawValue
@@ -80,31 +80,31 @@ package struct ForwardRequest: Sendable {
     }
 }
 
-/// What came of a forwarded question.
+/// The result of a forwarded query.
 package enum ForwardOutcome: Hashable, Sendable {
-    /// The whole answer: id, question and size as the client needs them, OPT when it sent one.
+    /// The complete response, with the client's ID, question and size limit, and an OPT record if the query had one.
     case message([UInt8])
-    /// Nothing to hand on: the code to answer with, RA set, and the reason for clients with EDNS.
+    /// There is no usable response. Reply with this RCODE, RA set, and the extended error for EDNS clients.
     case failure(RCODE, ExtendedErrorCode?)
 }
 
-/// Where the answer to a question for names of others comes from.
+/// The origin of a response for an external name that needs no upstream query.
 enum ForwardOrigin: Sendable {
-    /// From the name itself: it is not asked for at any server. `isShort`: since it has too few labels.
+    /// The name is never forwarded. `isShort` is true if that is because it has too few labels.
     case name(isShort: Bool)
-    /// From the cache, which has had it for some seconds.
+    /// The response has been in the cache for `seconds`.
     case kept(server: SocketAddress?, seconds: Int64, isExpired: Bool)
 }
 
-/// What a lookup for this server's own use found.
+/// The result of an internal upstream lookup.
 package enum ForwardedRRset: Hashable, Sendable {
-    /// The records of the type and the CNAMEs on the way, in the order of the answer. Only CNAMEs when the name at
-    /// their end has no such records. TTLs are at most 60 seconds.
+    /// The CNAME chain and the records of the requested type, in response order. It holds only CNAMEs if the final name
+    /// lacks the type. TTLs are at most 60 seconds.
     case records([ResourceRecord])
-    /// The name exists without such records.
+    /// The name exists but has no records of the type.
     case noData
-    /// The name, or the one at the end of its CNAMEs, does not exist.
+    /// The name, or the end of its CNAME chain, does not exist.
     case nxdomain
-    /// Nobody answered usably, or the name is not one to be forwarded.
+    /// No upstream gave a usable response, or the name may not be forwarded.
     case failed
 }

@@ -1,42 +1,42 @@
 import DNSWire
 import RegistryStore
 
-/// A checked answer, ready to be sent to any client that asks the same question: only id, flags, the question's letter
-/// case, the TTLs and OPT are filled in per client.
+/// A validated upstream response that can be sent to any client with the same question. Only the ID, flags, question
+/// case, TTLs and OPT record differ per client.
 struct ForwardedAnswer: Sendable {
-    /// Where a record's TTL is and where the record ends.
+    /// The offsets of a record's TTL and of its end.
     private struct Place: Sendable {
         let ttl: Int
         let end: Int
-        /// The record's data, behind its TTL and its length.
+        /// The range of the record's RDATA.
         var data: Range<Int> { min(ttl + 6, end)..<end }
     }
 
-    /// Header with id 0, question, answer and authority section; no OPT.
+    /// The message with ID 0 and its question, answer and authority sections, without OPT.
     private let octets: [UInt8]
     private let records: [Place]
     private let answerCount: Int
-    /// The addresses at the end of the answer section: records that differ in their data alone.
+    /// The indices of the trailing address records in the answer section, which differ only in RDATA.
     private let addresses: Range<Int>
     let rcode: RCODE
-    /// Seconds until the first record ends; 0 means that the answer must not be kept.
+    /// The shortest TTL in seconds. 0 means that the response must not be cached.
     let lifetime: UInt32
 
-    /// Octets that the answer takes in a cache, roughly, with its copy in `KeptAnswers`.
+    /// The approximate size in bytes when cached, including the copy in `KeptAnswers`.
     var cacheCost: Int { 2 * octets.count + records.count * (MemoryLayout<Place>.stride + 4) + 384 }
 
-    /// How the TTLs of an answer are bounded.
+    /// The minimum and maximum TTL for cached records.
     struct TTLBounds: Sendable {
         var lower: UInt32 = 0
-        /// Seven days unless somebody says otherwise (RFC 8767 §4).
+        /// The default is seven days (RFC 8767 §4).
         var upper: UInt32 = 604_800
 
         func clamp(_ ttl: UInt32) -> UInt32 { min(max(ttl, lower), upper) }
     }
 
-    /// Composes what is relevant of an upstream message; nil when that does not fit into one.
+    /// Encodes the relevant records of an upstream message. Returns nil if they don't fit in one message.
     ///
-    /// AA stays clear unless `keepsAA`; AD is cleared, since nothing was validated here (RFC 6840 §5.8).
+    /// AA is cleared unless `keepsAA` is true. AD is cleared because regdns does not validate (RFC 6840 §5.8).
     init?(_ message: Message, relevant: RelevantRecords, question: Question, bounds: TTLBounds, keepsAA: Bool) {
         var flags: MessageFlags = [.response, .recursionAvailable]
         if keepsAA, message.flags.contains(.authoritative) { flags.insert(.authoritative) }
@@ -48,7 +48,7 @@ struct ForwardedAnswer: Sendable {
             guard writer.append(.answer, record) else { return nil }
         }
         for var record in relevant.authorities {
-            // The SOA's minimum bounds the negative answer and all that proves it (RFC 2308 §5).
+            // The SOA minimum limits the TTL of a negative response and its proofs (RFC 2308 §5).
             if record.type == .soa { record.ttl = min(record.ttl, (try? SOAData(rdata: record.rdata))?.minimum ?? 0) }
             record.ttl = min(record.ttl, bounds.upper)
             shortest = min(shortest, record.ttl)
@@ -75,11 +75,11 @@ struct ForwardedAnswer: Sendable {
         }
     }
 
-    /// How much of the TTLs is left when an answer is handed on.
+    /// The age of a response, which determines the TTLs sent to the client.
     enum Age: Sendable {
-        /// Seconds since the answer came.
+        /// The number of seconds since the response arrived.
         case seconds(UInt32)
-        /// Past its end: all records get this TTL (RFC 8767 §4).
+        /// The response has expired, and all records get this TTL (RFC 8767 §4).
         case stale(ttl: UInt32)
 
         func apply(to ttl: UInt32) -> UInt32 {
@@ -90,7 +90,7 @@ struct ForwardedAnswer: Sendable {
         }
     }
 
-    /// The answer as `request` needs it. Whole records that do not fit are left out, from the end; TC tells so.
+    /// Builds the response for `request`. Trailing records that don't fit are dropped and TC is set.
     func message(for request: ForwardRequest, age: Age) -> [UInt8] {
         var extendedError: ExtendedErrorCode?
         if case .stale = age { extendedError = rcode == .nxDomain ? .staleNXDomain : .staleAnswer }
@@ -130,14 +130,14 @@ struct ForwardedAnswer: Sendable {
         return result
     }
 
-    /// The answer as threads of the DNS write it, its TTLs counted down from `since` until `end`; both are
-    /// milliseconds. Nil for the few that take more than that.
+    /// Converts the response to the form that worker threads serve directly, or returns nil for the few that cannot be
+    /// converted. TTLs count down from `since` until `end`, both in milliseconds.
     func composed(for key: QuestionKey, since: Int64, until end: Int64) -> ComposedAnswer? {
         guard rcode.rawValue < 16, let first = records.first else { return nil }
         let questionEnd = QueryParser.nameOffset + key.questionLength
         let octetsOfAddresses = Set(
             addresses.map { $0 > 0 ? records[$0].end - records[$0 - 1].end : first.end - questionEnd })
-        // They may change places only if none says its name for the others.
+        // Addresses can be rotated only if none holds the owner name that the others point to.
         guard octetsOfAddresses.count <= 1, octets.count - questionEnd <= BodyWriter.octetsMax else { return nil }
         var answer = ComposedAnswer(type: key.type, rcode: rcode, authoritative: false)
         answer.keptSince = since
@@ -154,7 +154,7 @@ struct ForwardedAnswer: Sendable {
         return answer
     }
 
-    /// The records of the answer section, TTLs counted down and at most `ttlMax`.
+    /// Returns the answer records, with TTLs reduced by `age` and capped at `ttlMax`.
     func answers(age: Age, ttlMax: UInt32) -> [ResourceRecord] {
         guard var reader = try? MessageReader(octets) else { return [] }
         var result: [ResourceRecord] = []
@@ -167,13 +167,13 @@ struct ForwardedAnswer: Sendable {
 }
 
 extension [UInt8] {
-    /// Writes a number in network order over two octets that are there.
+    /// Overwrites two bytes with `value` in network byte order.
     fileprivate mutating func put(_ value: UInt16, at place: Int) {
         self[place] = UInt8(value >> 8)
         self[place + 1] = UInt8(value & 0xff)
     }
 
-    /// The OPT record of an answer (RFC 6891 §6.1.2), with at most an extended error (RFC 8914).
+    /// Appends an OPT record (RFC 6891 §6.1.2) with an optional extended error (RFC 8914).
     fileprivate mutating func appendOPT(dnssecOK: Bool, extendedError: ExtendedErrorCode?) {
         var fields = [RRType.opt.rawValue, ErrorResponse.advertisedPayloadSize, 0, dnssecOK ? 0x8000 : 0]
         if let extendedError {

@@ -1,11 +1,10 @@
 package import NIOCore
 
 extension Forwarder {
-    /// The upstream servers that are not this server itself, so that no question is forwarded in a circle.
+    /// Removes this server's own addresses from `upstreams`, to prevent forwarding loops.
     ///
-    /// A wildcard listener is reached at every address of this machine; `[::]` is dual stack. Loopback addresses other
-    /// than the listener's own belong to somebody else, unless the listener is a wildcard. `localAddresses` are the
-    /// machine's by default.
+    /// A wildcard listener matches every local address, and `[::]` is dual stack. A non-wildcard listener matches only
+    /// its own address, even on loopback. `localAddresses` defaults to the machine's interface addresses.
     package static func excluding(
         _ upstreams: [SocketAddress], listeners: [SocketAddress], localAddresses: [SocketAddress]? = nil
     ) -> [SocketAddress] {
@@ -17,7 +16,7 @@ extension Forwarder {
         }
         return upstreams.filter { upstream in
             guard let host = Host(upstream) else { return false }
-            // To send to the wildcard address is to send to this machine.
+            // Sending to the wildcard address reaches this machine.
             let target = host.text == "0.0.0.0" ? "127.0.0.1" : host.text == "::" ? "::1" : host.text
             return !own.contains { listener in
                 guard listener.port == host.port else { return false }
@@ -29,9 +28,9 @@ extension Forwarder {
         }
     }
 
-    /// An IP address and port, comparable over the two families.
+    /// An IP address and port that can be compared across address families.
     private struct Host {
-        /// As inet_ntop writes it; an IPv4 address inside IPv6 as the IPv4 address.
+        /// The address in `inet_ntop` format, with IPv4-mapped addresses written as IPv4.
         let text: String
         let port: Int
 

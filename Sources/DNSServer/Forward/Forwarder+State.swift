@@ -2,45 +2,45 @@ import DNSWire
 import NIOCore
 
 extension Forwarder {
-    /// What came of a question, before it is put into a client's form.
+    /// The result of a query, before it is encoded for a particular client.
     enum Resolution: Sendable {
         case answer(ForwardedAnswer, ForwardedAnswer.Age)
         case failed(RCODE, ExtendedErrorCode?)
     }
 
-    /// What makes two questions under way the same: also the servers asked.
+    /// Identifies an in-flight query. Queries are coalesced only if they go to the same servers.
     struct Flight: Hashable, Sendable {
         let key: QuestionKey
         let zone: StubZone?
-        /// Counts how often the servers were replaced: nobody waits for those that are not asked any more.
+        /// The version of the upstream list, so that new queries don't wait for servers that were replaced.
         let generation: Int
     }
 
-    /// The part of a question that a caller takes. It is told the result later unless it is known.
+    /// What a caller must do after submitting a query. Unless the result is known, its continuation is resumed later.
     enum Entrance: Sendable {
-        /// The question is new, and must be asked.
+        /// The query is new, and the caller must send it.
         case begins(Flight)
-        /// The equal one is being asked.
+        /// An identical query is already in flight.
         case waits
         case isTold(Resolution)
     }
 
-    /// Everything that changes, under the forwarder's lock. Times are milliseconds of the forwarder's clock.
+    /// The forwarder's mutable state, protected by its lock. Times are in milliseconds on the forwarder's clock.
     struct State {
         typealias Waiter = CheckedContinuation<Resolution, Never>
 
         private struct Kept {
             var result: Result
             var since: Int64
-            /// Until when it is an ordinary answer.
+            /// When the entry expires.
             var freshUntil: Int64
-            /// Until when it may be used if nobody answers.
+            /// Until when the expired entry may be served if no upstream responds.
             var staleUntil: Int64
-            /// Until when it is used without asking anybody, because nobody answered just now.
+            /// Until when the stale entry is served without querying upstream, after a recent failure.
             var heldUntil = Int64.min
-            /// Which servers did not answer: a failure or a hold ends when others are asked.
+            /// The version of the upstream list. A cached failure or hold ends when the list changes.
             var generation: Int
-            /// The place among them of the one that has answered.
+            /// The index of the upstream that responded.
             var server: Int?
 
             enum Result {
@@ -49,7 +49,7 @@ extension Forwarder {
             }
         }
 
-        /// Who waits for a question: who began it, and those who joined.
+        /// The callers waiting for a query: the one that started it and those that joined.
         private struct Waiters {
             var first: Waiter?
             var others: [Waiter] = []
@@ -86,13 +86,13 @@ extension Forwarder {
             return result
         }
 
-        /// Between them lies how long an answer is kept.
+        /// The configured minimum and maximum cache TTL.
         var bounds: ForwardedAnswer.TTLBounds {
             ForwardedAnswer.TTLBounds(
                 lower: configuration.cacheMinTTL.ttlSeconds, upper: configuration.cacheMaxTTL.ttlSeconds)
         }
 
-        /// Takes over what the settings say of the cache.
+        /// Applies new cache settings.
         mutating func use(_ other: ForwarderConfiguration) {
             configuration.cacheSize = other.cacheSize
             configuration.cacheMinTTL = other.cacheMinTTL
@@ -103,7 +103,7 @@ extension Forwarder {
 
         // MARK: Servers
 
-        /// Asks others from now on. What the cache has stays; what it knows of servers that failed does not.
+        /// Replaces the upstreams. Cached responses remain, but recorded failures are discarded.
         mutating func use(_ upstreams: Upstreams) {
             guard upstreams != self.upstreams else { return }
             self.upstreams = upstreams
@@ -111,15 +111,15 @@ extension Forwarder {
             order = UpstreamOrder(upstreams, holdDown: configuration.holdDown)
         }
 
-        /// The places of the servers in the order in which this question asks them.
+        /// Returns the upstream indices in the order to try them for the next query.
         mutating func nextOrder(now: Int64, random: ForwarderRandom) -> [Int] { order.next(now: now, random: random) }
 
-        /// The servers that gave no answer when last asked.
+        /// Returns the upstreams that did not respond to their last query.
         func silent(now: Int64) -> [SocketAddress] { order.silent(now: now).map { upstreams.servers[$0] } }
 
         // MARK: Cache
 
-        /// What the cache says now, fresh answers and those held because nobody answered.
+        /// Returns a fresh cached result, or a stale one that is on hold after an upstream failure.
         mutating func cached(_ key: QuestionKey, now: Int64) -> Resolution? {
             guard let kept = cache.value(for: key) else { return nil }
             switch kept.result {
@@ -136,7 +136,7 @@ extension Forwarder {
             }
         }
 
-        /// An expired answer that may still be used for want of a better one.
+        /// Returns an expired response that may still be served as a fallback.
         private mutating func stale(_ key: QuestionKey, now: Int64) -> Resolution? {
             guard let kept = cache.value(for: key), case .answer(let answer) = kept.result, now < kept.staleUntil
             else { return nil }
@@ -144,8 +144,8 @@ extension Forwarder {
             return .answer(answer, .stale(ttl: configuration.staleTTL.ttlSeconds))
         }
 
-        /// As `stale`, unless there is a better one by now; the answer is then used for a while without asking anybody
-        /// (RFC 8767 §5).
+        /// Returns a fresh result if there is one by now. Otherwise returns the stale response and serves it for a
+        /// while without querying upstream (RFC 8767 §5).
         private mutating func hold(_ key: QuestionKey, now: Int64) -> Resolution? {
             if let known = cached(key, now: now) { return known }
             guard let expired = stale(key, now: now) else { return nil }
@@ -157,7 +157,7 @@ extension Forwarder {
             return expired
         }
 
-        /// Where the answer comes from that `cached` would give.
+        /// Returns the origin of the result that `cached` would return.
         mutating func origin(_ key: QuestionKey, now: Int64) -> ForwardOrigin? {
             guard let kept = cache.value(for: key) else { return nil }
             let isHeld = now < kept.heldUntil && kept.generation == generation && now < kept.staleUntil
@@ -175,8 +175,8 @@ extension Forwarder {
             return now < kept.staleUntil
         }
 
-        /// Keeps the result of asking. Returns what to tell the clients: the result, or after a failure the expired
-        /// answer (RFC 8767 §5).
+        /// Caches an upstream result and returns what to send to clients. After a failure, that is the stale response
+        /// if there is one (RFC 8767 §5).
         private mutating func keep(
             _ result: Resolution, from server: Int?, of flight: Flight, now: Int64
         ) -> Resolution {
@@ -197,7 +197,7 @@ extension Forwarder {
                 }
                 return result
             case .failed(let rcode, let reason):
-                // Others may have answered meanwhile.
+                // The new upstreams may have responded in the meantime.
                 guard flight.generation == generation else {
                     return cached(flight.key, now: now) ?? stale(flight.key, now: now) ?? result
                 }
@@ -212,9 +212,10 @@ extension Forwarder {
             }
         }
 
-        // MARK: Questions under way
+        // MARK: In-flight queries
 
-        /// Begins a question, or joins the equal one. The cache is looked at again: the equal one may just have ended.
+        /// Starts a query or joins an identical one. Rechecks the cache first, because an identical query may just have
+        /// finished.
         mutating func enter(_ key: QuestionKey, _ zone: StubZone?, waiter: Waiter, now: Int64) -> Entrance {
             if zone == nil, let known = cached(key, now: now) { return .isTold(known) }
             let flight = Flight(key: key, zone: zone, generation: generation)
@@ -230,22 +231,23 @@ extension Forwarder {
             return .begins(flight)
         }
 
-        /// What is said when too much is under way.
+        /// Returns the result for a query that is rejected because too many are in flight.
         private mutating func refuse(_ flight: Flight, now: Int64) -> Resolution {
             counters.dropped += 1
             let expired = flight.zone == nil ? stale(flight.key, now: now) : nil
             return expired ?? .failed(.servFail, .other)
         }
 
-        /// Gives those who wait the expired answer; the question goes on.
+        /// Returns the stale response and the waiters to resume with it. The query itself continues.
         mutating func endWaiting(for flight: Flight, now: Int64) -> (result: Resolution, waiters: [Waiter])? {
             guard flights[flight] != nil, let expired = hold(flight.key, now: now) else { return nil }
             return (expired, takeWaiters(of: flight))
         }
 
-        /// Ends a question. Returns what to tell those who wait for its result.
+        /// Finishes a query and returns the result and the waiters to resume.
         ///
-        /// - Parameter places: of the servers in the report's order; those of stub zones are not remembered.
+        /// - Parameter places: The upstream indices in the order that `report` uses. The health of stub zone servers is
+        ///   not tracked.
         mutating func end(
             _ flight: Flight, _ report: UpstreamRound.Report, places: [Int], now: Int64
         ) -> (result: Resolution, waiters: [Waiter]) {

@@ -4,31 +4,31 @@ package import NIOCore
 package import RegistryStore
 import Synchronization
 
-/// Has names that are not ours answered by other servers, and keeps what they said.
+/// Forwards queries for external names to upstream servers and caches the responses.
 ///
-/// Two doors: `cachedAnswer` never waits and may be called from a hot-path thread; `forward` asks upstream servers when
-/// it must. `lookup` serves this server's own chains and targets. Equal questions under way are asked once. Everything
-/// is bounded: sockets, waiting clients, cache entries and octets, time.
+/// `cachedAnswer` never suspends and may be called from a hot-path thread. `forward` queries upstream on a cache miss.
+/// `lookup` resolves external targets for this server's own responses. Identical in-flight queries are coalesced.
+/// Sockets, waiting clients, cache size and time are all limited.
 ///
-/// Safe to use from any thread; one short lock, never held while waiting.
+/// Thread-safe. It uses one lock, which is never held while waiting.
 package final class Forwarder: Sendable {
     private let configuration: ForwarderConfiguration
     private let group: any EventLoopGroup
-    /// Milliseconds that go on while the machine sleeps: answers expire meanwhile.
+    /// A millisecond clock that keeps running during system sleep, so that cached responses still expire.
     private let now: @Sendable () -> Int64
     private let random: ForwarderRandom
     private let state: Mutex<State>
     private let tap: ForwarderTap?
-    /// What the cache has, for threads of the DNS.
+    /// The lock-free copy of the cache for worker threads.
     let kept: KeptAnswers
 
-    /// TTLs of records that `lookup` hands on are at most this, as SkyDNS's.
+    /// The maximum TTL of the records that `lookup` returns, as in SkyDNS.
     private static let lookupTTLMax: UInt32 = 60
 
     /// - Parameters:
-    ///   - group: where sockets live; the caller shuts it down after the last answer.
-    ///   - clock: for the cache; time limits of the network run on the event loop's clock.
-    ///   - random: where ids and orders come from.
+    ///   - group: The event loops for the sockets. The caller shuts them down after the last response.
+    ///   - clock: The clock for the cache. Network timeouts use the event loop's clock.
+    ///   - random: The source of message IDs and server order.
     package init(
         configuration: ForwarderConfiguration, group: any EventLoopGroup,
         clock: RegistryClock = .system, random: ForwarderRandom = .system
@@ -42,43 +42,43 @@ package final class Forwarder: Sendable {
         tap = ForwarderTap(configuration.taps)
     }
 
-    /// What it has done so far.
+    /// A snapshot of the counters.
     package var counters: ForwarderCounters { state.withLock { $0.snapshot() } }
 
-    /// Upstream servers that gave no answer when last asked, in the order of the settings.
+    /// The upstreams that did not respond to their last query, in configuration order.
     package var silentUpstreams: [SocketAddress] {
         let time = now()
         return state.withLock { $0.silent(now: time) }
     }
 
-    /// Who is asked now.
+    /// The current upstreams.
     package var upstreams: Upstreams { state.withLock { $0.upstreams } }
 
-    /// Asks others from now on, also for what has just failed. What the cache has stays.
+    /// Replaces the upstreams. Cached responses remain, but queries that just failed are tried again.
     package func use(_ upstreams: Upstreams) { state.withLock { $0.use(upstreams) } }
 
-    /// Answers by other settings from now on: `ndots`, and those of the cache but for its octets. What the cache has
-    /// stays, up to its bound.
+    /// Applies a new `ndots` and new cache settings, except for the byte limit. Cached responses remain, up to the new
+    /// capacity.
     package func use(_ configuration: ForwarderConfiguration) {
         kept.ndots.store(configuration.ndots, ordering: .relaxed)
         state.withLock { $0.use(configuration) }
     }
 
-    /// The answer, if it can be given without asking anyone: cached data or failure, or a name that is never forwarded.
-    /// O(octets of the answer), no suspension.
+    /// Returns the result if no upstream query is needed: a cached response or failure, or a name that is never
+    /// forwarded. Takes time linear in the response size.
     package func cachedAnswer(_ request: ForwardRequest) -> ForwardOutcome? {
         guard let resolution = known(request, countsMiss: false) else { return nil }
         return outcome(of: resolution, for: request)
     }
 
-    /// Answers from the cache or from upstream servers. Always returns, in less than five seconds with the default
-    /// settings; cancellation has no effect.
+    /// Answers from the cache or from upstream. With the default settings it always returns within five seconds.
+    /// Cancellation is ignored.
     package func forward(_ request: ForwardRequest) async -> ForwardOutcome {
         if let resolution = known(request, countsMiss: true) { return outcome(of: resolution, for: request) }
         return outcome(of: await resolve(request, zone: nil), for: request)
     }
 
-    /// As `forward(_:)`, for a client's raw message. What is no answerable query fails with FORMERR.
+    /// Like `forward(_:)`, for a client's raw message. A message that is not a valid query fails with FORMERR.
     package func forward(query: [UInt8], transport: DNSTransport, clientLimit: Int) async -> ForwardOutcome {
         guard let request = ForwardRequest(query: query, transport: transport, limit: clientLimit) else {
             return .failure(.formErr, nil)
@@ -86,29 +86,29 @@ package final class Forwarder: Sendable {
         return await forward(request)
     }
 
-    /// Asks the servers of a stub zone, in turn from a random start. Their AA and response code are kept, nothing is
-    /// cached. The caller has refused questions that carry the stub mark themselves.
+    /// Queries a stub zone's servers in order, starting at a random one. AA and the RCODE are passed through, and
+    /// nothing is cached. The caller must already have rejected queries with the stub loop option.
     package func forward(_ request: ForwardRequest, to zone: StubZone) async -> ForwardOutcome {
         state.withLock { $0.counters.queries += 1 }
         return outcome(of: await resolve(request, zone: zone), for: request)
     }
 
-    /// The records of one name and type for this server's own answers, when the cache has them.
+    /// Like `lookup`, but returns nil instead of querying upstream.
     package func cachedLookup(name: DomainName, type: RRType) -> ForwardedRRset? {
         let request = ForwardRequest(lookup: name, type: type)
         return known(request, countsMiss: false).map { rrset(of: $0, type: type) }
     }
 
-    /// The records of one name and type for this server's own answers: targets and CNAME chains that leave the domain.
+    /// Resolves an external target or CNAME for one of this server's own responses.
     package func lookup(name: DomainName, type: RRType) async -> ForwardedRRset {
         let request = ForwardRequest(lookup: name, type: type)
         if let resolution = known(request, countsMiss: true) { return rrset(of: resolution, type: type) }
         return rrset(of: await resolve(request, zone: nil), type: type)
     }
 
-    // MARK: - Without asking
+    // MARK: - Cached and fixed results
 
-    /// What is known about a question: from the cache, or by its name alone.
+    /// Returns the cached result, or the fixed result for a name that is never forwarded.
     private func known(_ request: ForwardRequest, countsMiss: Bool) -> Resolution? {
         let time = now()
         return state.withLock { state in
@@ -119,7 +119,7 @@ package final class Forwarder: Sendable {
         }
     }
 
-    /// Where the answer comes from that can be given without asking anyone; nil when there is none.
+    /// Returns the origin of the result that needs no upstream query, or nil if there is none.
     func origin(of request: ForwardRequest) -> ForwardOrigin? {
         let time = now()
         return state.withLock { state in
@@ -139,8 +139,8 @@ package final class Forwarder: Sendable {
         }
     }
 
-    /// Whether a question is for a host with fewer labels than those of others have: a name of this network, or a
-    /// mistyped one. All other types are forwarded, also those of the root, which resolvers need that validate.
+    /// Whether this is an address query for a name with fewer than `ndots` labels, which is probably local or mistyped.
+    /// Other types are always forwarded, because validating resolvers need them even for the root.
     func isTooShort(_ question: Question) -> Bool {
         kept.isTooShort(labels: question.name.labelCount, question.type)
     }
@@ -165,22 +165,22 @@ package final class Forwarder: Sendable {
         }
     }
 
-    // MARK: - Asking
+    // MARK: - Querying upstream
 
-    /// Has a question asked, or waits for the equal one that is being asked.
+    /// Starts an upstream query, or waits for an identical one in flight.
     private func resolve(_ request: ForwardRequest, zone: StubZone?) async -> Resolution {
         await withCheckedContinuation { continuation in
             let time = now()
             switch state.withLock({ $0.enter(request.key, zone, waiter: continuation, now: time) }) {
             case .waits: break
             case .isTold(let known): continuation.resume(returning: known)
-            // Apart from its clients, who may have their answer before it ends.
+            // Use a separate task, because the clients may get a stale response before it finishes.
             case .begins(let flight): Task { await ask(request, flight) }
             }
         }
     }
 
-    /// Asks the servers, keeps what they said, and tells those who wait.
+    /// Queries the servers, caches the result and resumes the waiters.
     private func ask(_ request: ForwardRequest, _ flight: Flight) async {
         let (upstreams, places, hasStale) = plan(request, flight)
         var patience: Scheduled<Void>?
@@ -200,8 +200,7 @@ package final class Forwarder: Sendable {
         for waiter in waiters { waiter.resume(returning: result) }
     }
 
-    /// Whom a question asks, in this order, with their places among all servers; and whether its clients can be
-    /// answered without them.
+    /// Returns the servers to try in order, their indices in the full list, and whether a stale response is available.
     func plan(_ request: ForwardRequest, _ flight: Flight) -> (upstreams: Upstreams, places: [Int], hasStale: Bool) {
         let time = now()
         return state.withLock { state in

@@ -1,56 +1,57 @@
 package import NIOCore
 
-/// The settings of a `Forwarder`. All bounds hold per forwarder.
+/// The settings of a `Forwarder`. All limits apply per forwarder.
 package struct ForwarderConfiguration: Sendable {
-    /// Who is asked at first.
+    /// The initial upstreams.
     package var upstreams: Upstreams
-    /// How long clients wait when there is an expired answer to fall back on. The servers go on being asked (RFC 8767
-    /// §5, client response timer).
+    /// How long clients wait before they get a stale response. The upstream query continues (the client response timer
+    /// of RFC 8767 §5).
     package var patienceWithStale: Duration = .milliseconds(1800)
-    /// How long a server that did not answer comes after the others.
+    /// How long an unresponsive server is tried last.
     package var holdDown: Duration = .seconds(10)
-    /// Hosts with fewer labels are not asked for: they do not exist unless they are ours.
+    /// Address queries for names with fewer labels than this are not forwarded and get NXDOMAIN.
     package var ndots = 2
 
-    /// Answers kept; 0 turns the cache off.
+    /// The maximum number of cached responses. 0 disables the cache.
     package var cacheSize = 10_000
-    /// Octets of messages kept, over all answers.
+    /// The maximum total size of the cache in bytes.
     package var cacheOctetsMax = 64 << 20
-    /// TTLs below are raised to this.
+    /// The minimum TTL of cached answers.
     package var cacheMinTTL: Duration = .zero
-    /// TTLs above are lowered to this, those of negative answers too (RFC 2308 §5).
+    /// The maximum TTL of cached responses, including negative ones (RFC 2308 §5).
     package var cacheMaxTTL: Duration = .seconds(3600)
-    /// How long an answer may be used after its end when no server answers (RFC 8767); zero turns that off.
+    /// How long after expiry a response may be served if no upstream responds (RFC 8767). Zero disables this.
     package var serveStale: Duration = .seconds(86_400)
-    /// TTL of the records of a stale answer, and how long it is given without asking upstream again (RFC 8767 §5).
+    /// The TTL of stale records, and how long they are served before upstream is tried again (RFC 8767 §5).
     package var staleTTL: Duration = .seconds(30)
-    /// How long a failure is remembered (RFC 2308 §7.1; RFC 9520 §3.2 wants one second or more).
+    /// How long a failure is cached (RFC 2308 §7.1; RFC 9520 §3.2 requires at least one second).
     package var failureTTL: Duration = .seconds(2)
 
-    /// Different questions under way; each holds one socket. More are answered SERVFAIL and counted as dropped.
+    /// The maximum number of distinct queries in flight, each of which holds a socket. Further queries get SERVFAIL and
+    /// count as dropped.
     package var maxInFlight = 512
-    /// Clients that wait for a question somebody else asked. More are answered SERVFAIL and counted as dropped.
+    /// The maximum number of clients waiting on coalesced queries. Further queries get SERVFAIL and count as dropped.
     package var maxWaiters = 10_000
 
-    /// What takes the questions to the servers, for those who write them down.
+    /// The taps that receive upstream queries for logging.
     package var taps: [QueryTap] = []
 
-    /// Settings with the defaults of `regdns serve`.
+    /// Creates a configuration with the defaults of `regdns serve`.
     package init(upstreams: [SocketAddress], policy: ForwardPolicy = .random) {
         self.upstreams = Upstreams(servers: upstreams, policy: policy)
     }
 }
 
-/// The source of random ids and orders; a seam so that tests can choose them.
+/// The source of random message IDs and server order. Tests inject their own.
 package struct ForwarderRandom: RandomNumberGenerator, Sendable {
     private let bits: @Sendable () -> UInt64
 
-    /// Takes a function that gives 64 random bits and may be called from any thread.
+    /// Wraps a thread-safe function that returns 64 random bits.
     package init(_ bits: @escaping @Sendable () -> UInt64) {
         self.bits = bits
     }
 
-    /// The system's generator, fit for cryptography: ids must not be guessed (RFC 5452 §4.3).
+    /// The system's cryptographically secure generator. Message IDs must be unpredictable (RFC 5452 §4.3).
     package static let system = ForwarderRandom {
         var generator = SystemRandomNumberGenerator()
         return generator.next()
@@ -61,13 +62,13 @@ package struct ForwarderRandom: RandomNumberGenerator, Sendable {
 }
 
 extension Duration {
-    /// Whole milliseconds, cut; for sums with the injected clock.
+    /// The duration in milliseconds, truncated, for arithmetic with the injected clock.
     var milliseconds: Int64 {
         let (seconds, attoseconds) = components
         return seconds &* 1000 &+ attoseconds / 1_000_000_000_000_000
     }
 
-    /// Whole seconds as a TTL, within 0 and 2^31 - 1 (RFC 2181 §8).
+    /// The duration in whole seconds, clamped to the TTL range of 0 to 2^31 - 1 (RFC 2181 §8).
     var ttlSeconds: UInt32 {
         UInt32(min(max(components.seconds, 0), Int64(Int32.max)))
     }

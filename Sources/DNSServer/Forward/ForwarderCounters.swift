@@ -1,37 +1,37 @@
-/// What a forwarder has done since its start. Numbers only grow, except the two marked as of now.
+/// A forwarder's metrics. All are counters since startup, except the gauges `cacheEntries` and `inFlight`.
 package struct ForwarderCounters: Hashable, Sendable {
-    /// Questions taken: by `cachedAnswer` when it answered, by `forward` and `lookup` always.
+    /// All calls of `forward` and `lookup`, plus calls of `cachedAnswer` that returned a result.
     package var queries = 0
-    /// Answered from the cache within the answers' TTL, remembered failures included.
+    /// Queries answered from unexpired cache entries, including cached failures.
     package var cacheHits = 0
-    /// Not in the cache. Questions for stub zones do not count.
+    /// Queries not found in the cache, excluding those for stub zones.
     package var cacheMisses = 0
-    /// Answered with expired data because no server answered (RFC 8767).
+    /// Queries answered with stale data because no upstream responded (RFC 8767).
     package var cacheStale = 0
-    /// Answers that left the cache because it was full.
+    /// Responses evicted because the cache was full.
     package var cacheEvictions = 0
-    /// Answers in the cache now.
+    /// The current number of cache entries.
     package var cacheEntries = 0
-    /// Messages sent to upstream and stub servers, all transports.
+    /// Messages sent to upstream and stub servers over any transport.
     package var upstreamQueries = 0
-    /// Tries after the first one for the same question, TCP after TC left out.
+    /// Attempts after the first for the same query, excluding TCP fallback.
     package var retries = 0
-    /// Tries that ended without an answer in time.
+    /// Attempts that timed out.
     package var timeouts = 0
-    /// Tries that ended with a network error.
+    /// Attempts that failed with a network error.
     package var networkErrors = 0
-    /// Asked again over TCP, because of TC or of too many unsuitable packets.
+    /// Retries over TCP, after truncation or too many mismatched packets.
     package var tcpFallbacks = 0
-    /// Asked again without EDNS (RFC 6891 §6.2.2).
+    /// Retries without EDNS (RFC 6891 §6.2.2).
     package var ednsFallbacks = 0
-    /// Questions that waited for an equal one under way.
+    /// Queries that joined an identical query in flight.
     package var coalesced = 0
-    /// Questions answered SERVFAIL at once because too many were under way.
+    /// Queries rejected because too many were in flight.
     package var dropped = 0
-    /// Packets from a server's address that were no answer to the question: wrong id, question or form.
+    /// Packets from a server that were malformed or had the wrong ID or question.
     package var unsuitablePackets = 0
-    /// Questions asked upstream that ended without a usable answer, not even an expired one.
+    /// Upstream queries that produced neither a usable response nor a stale one.
     package var failures = 0
-    /// Questions under way now.
+    /// The current number of queries in flight.
     package var inFlight = 0
 }

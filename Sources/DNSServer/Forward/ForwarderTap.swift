@@ -3,20 +3,20 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// Hands what is asked of other servers to those who write questions down.
+/// Passes upstream queries and their responses to the query taps.
 final class ForwarderTap: Sendable {
-    /// Many ask at once; the answers of clients do not wait for this lock.
+    /// Locked because upstream queries run concurrently. The hot path never takes this lock.
     private let rings: Mutex<[TapRing]>
 
-    /// Nil when nobody writes anything down.
+    /// Returns nil if there are no taps.
     init?(_ taps: [QueryTap]) {
         guard !taps.isEmpty else { return nil }
         rings = Mutex(taps.map { $0.makeRing() })
     }
 
-    /// A query leaves for a server.
+    /// Records that a query is being sent.
     ///
-    /// - Returns: what takes the answer; an empty one when none comes.
+    /// - Returns: A closure to call with the response, or with an empty array if there is none.
     func asks(
         _ query: [UInt8], _ server: SocketAddress, _ transport: DNSTransport
     ) -> @Sendable (_ answer: [UInt8]) -> Void {

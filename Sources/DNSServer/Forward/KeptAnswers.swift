@@ -1,18 +1,16 @@
 import DNSWire
 import Synchronization
 
-/// What the forwarder's cache holds, where the threads of the DNS find it without a lock: so they answer such questions
-/// in their batches, as those for names of ours.
+/// A lock-free copy of the forwarder's cache, from which worker threads answer external names on the hot path.
 ///
-/// It has what the cache has, and loses it at the same moment. What is expired, failed or does not fit is left to
-/// `DeferredAnswers`, which knows what to do then.
-///
-/// SAFETY: nodes and answers are unlinked before they are retired, both under the lock; readers use them inside an
-/// epoch. A node's number tells whether somebody has asked for it; it is an aligned word of zeroed memory, used as an
-/// atomic alone.
+/// Entries are added and removed together with those of the main cache. Expired responses, failures and responses that
+/// need truncation are left to `DeferredAnswers`.
+/// SAFETY: nodes and responses are unlinked before they are retired, both under the lock, and readers use them only
+/// inside an epoch. A node's `number` field is its "recently used" flag. It is an aligned, zero-initialized word that
+/// is only accessed atomically.
 @safe
 final class KeptAnswers: Sendable {
-    /// Which questions a thread may answer from here, beside those of clients that may have others asked.
+    /// The state protected by the lock.
     private struct State {
         var retired = RetiredBlocks()
         var clients: [ClientNetwork] = []
@@ -20,7 +18,7 @@ final class KeptAnswers: Sendable {
 
     let table = NameTable(seed: .random(in: .min ... .max))
     let epochs = Epochs()
-    /// Hosts with fewer labels are not asked for at other servers.
+    /// Address queries for names with fewer labels than this are not forwarded.
     let ndots: Atomic<Int>
     private let state = Mutex(State())
     private let clientChanges = Atomic<UInt64>(0)
@@ -30,9 +28,9 @@ final class KeptAnswers: Sendable {
 
     deinit { table.freeNames() }
 
-    // MARK: the cache's side
+    // MARK: Writer side
 
-    /// Whose questions for other names are forwarded.
+    /// The client networks that are allowed recursion.
     var clients: [ClientNetwork] {
         get { state.withLock { $0.clients } }
         set {
@@ -41,19 +39,19 @@ final class KeptAnswers: Sendable {
         }
     }
 
-    /// Another number when `clients` has changed.
+    /// A version number that changes whenever `clients` does.
     var clientsCount: UInt64 { clientChanges.load(ordering: .acquiring) }
 
-    /// Questions that threads have answered.
+    /// The number of queries that worker threads answered from this cache.
     var answeredCount: Int { answered.load(ordering: .relaxed) }
 
-    /// Shows an answer until it is taken away, or until the end of its life.
+    /// Makes a response available to workers until it is removed or expires.
     func publish(_ answer: ComposedAnswer, for key: QuestionKey) {
         let block = AnswerBlock.make(answer)
         state.withLock { state in _ = table.publish(block, at: key.name, &state.retired, epochs) }
     }
 
-    /// Takes away what `publish` has shown.
+    /// Removes a published response.
     func remove(_ key: QuestionKey) {
         state.withLock { state in
             guard let node = table.find(key.name) else { return }
@@ -62,7 +60,7 @@ final class KeptAnswers: Sendable {
         }
     }
 
-    /// Whether a thread has answered with it since the last call.
+    /// Whether a worker has served this name since the last call.
     func wasUsed(_ key: QuestionKey) -> Bool {
         state.withLock { _ in
             guard let node = table.find(key.name) else { return false }
@@ -70,20 +68,20 @@ final class KeptAnswers: Sendable {
         }
     }
 
-    // MARK: the threads' side
+    // MARK: Reader side
 
     private static func mark(of node: NameNode) -> UnsafeMutablePointer<Atomic<UInt32>> {
         unsafe node.block.pointer(at: NameNode.Offset.number, count: MemoryLayout<UInt32>.size).assumingMemoryBound(
             to: Atomic<UInt32>.self)
     }
 
-    /// Notes that a thread answers with it. Inside an epoch.
+    /// Marks a name as recently used. Call this inside an epoch.
     static func noteUse(of node: NameNode) {
         let mark = unsafe mark(of: node)
         if unsafe mark.pointee.load(ordering: .relaxed) == 0 { unsafe mark.pointee.store(1, ordering: .relaxed) }
     }
 
-    /// Whether a question is one for a host that other servers are not asked for.
+    /// Whether this is an address query for a name that is too short to forward.
     @inline(__always)
     func isTooShort(labels: Int, _ type: RRType) -> Bool {
         labels > 0 && labels < ndots.load(ordering: .relaxed) && (type == .a || type == .aaaa)
@@ -92,29 +90,29 @@ final class KeptAnswers: Sendable {
     func count(answered number: Int) { answered.add(number, ordering: .relaxed) }
 }
 
-/// What a thread knows of `KeptAnswers`, for itself alone.
+/// One thread's state for reading `KeptAnswers`.
 struct KeptAnswersReader {
     private let number: Int
     private var clients: [ClientNetwork] = []
     private var clientsCount = UInt64.max
-    /// Whether it is inside an epoch, from the first question of a batch on that may be answered from here.
+    /// Whether the reader is inside an epoch. It enters at the first query of a batch that needs the cache.
     private(set) var isInside = false
     private var answered = 0
 
-    /// nil when there is no place for another reader.
+    /// Returns nil if there is no free reader slot.
     init?(_ answers: KeptAnswers) {
         guard let number = answers.epochs.register() else { return nil }
         self.number = number
     }
 
-    /// Once for a batch: whoever has `answers` counts references to them here.
+    /// Enters an epoch. Called once per batch, because passing `answers` costs a retain and a release.
     @inline(never)
     mutating func enter(_ answers: KeptAnswers) {
         answers.epochs.enter(number)
         isInside = true
         if answers.clientsCount != clientsCount {
-            // The number first: a change in between is looked at again. The list is a copy, so that threads which count
-            // references to theirs do not wait for each other.
+            // Read the version first, so that a concurrent change triggers another reload. Copy the list so that
+            // threads don't contend on its reference count.
             clientsCount = answers.clientsCount
             clients = answers.clients.map { $0 }
         }
@@ -128,7 +126,7 @@ struct KeptAnswersReader {
         answered = 0
     }
 
-    /// Whether a client may have others asked.
+    /// Whether a client is allowed recursion.
     func allows(_ client: ClientAddress) -> Bool {
         var place = 0
         while place < clients.count {

@@ -1,26 +1,26 @@
 import DNSWire
 
-/// The part of an upstream server's message that answers the question. All else is thrown away unread: it could plant
-/// records of other names (RFC 5452 §6, RFC 2181 §5.4.1).
+/// The records of an upstream message that answer the question. All others are discarded to prevent cache poisoning
+/// (RFC 5452 §6, RFC 2181 §5.4.1).
 ///
-/// The additional section is never used; clients that need addresses of targets ask for them.
+/// The additional section is never used. Clients query the addresses of targets separately.
 struct RelevantRecords {
-    /// What a message says about its question.
+    /// The kind of response.
     enum Meaning {
-        /// Records of the type asked for, perhaps at the end of CNAMEs.
+        /// Records of the requested type, possibly after a CNAME chain.
         case data
-        /// Response code NXDOMAIN, or NOERROR without such records, and an SOA that says for how long.
+        /// NXDOMAIN or NODATA, with an SOA that gives the negative TTL.
         case negative
-        /// Neither: nothing that may be cached (RFC 2308 §5), but the best there is.
+        /// A negative response without an SOA. It is passed on but must not be cached (RFC 2308 §5).
         case unsupported
-        /// A referral, or an answer to something else: this server does not do what it is asked.
+        /// A referral or an unrelated answer, which means that the server does not provide recursion.
         case lame
     }
 
     private(set) var meaning: Meaning
-    /// The records of the answer section, in upstream's order.
+    /// The relevant answer records, in upstream order.
     private(set) var answers: [ResourceRecord]
-    /// SOA of a negative answer; with DO also the proofs and their signatures.
+    /// The SOA of a negative response and, with DO, the proofs and their signatures.
     private(set) var authorities: [ResourceRecord]
 
     init(_ message: Message, question: Question, dnssecOK: Bool) {
@@ -50,7 +50,7 @@ struct RelevantRecords {
         }
     }
 
-    /// The signed NSEC and NSEC3 records, and all signatures, whose signer's zone holds a name of the chain.
+    /// Returns the signed NSEC and NSEC3 records and the signatures whose signer's zone contains a name of the chain.
     private static func proofs(in records: [ResourceRecord], chain: Chain, soa: ResourceRecord?) -> [ResourceRecord] {
         var signed: Set<OwnerAndType> = []
         var signatures: [ResourceRecord] = []
@@ -81,7 +81,7 @@ struct RelevantRecords {
         let type: RRType
     }
 
-    /// The fields of an RRSIG that tell what it belongs to (RFC 4034 §3.1).
+    /// The RRSIG fields that identify what it signs (RFC 4034 §3.1).
     private struct Signature {
         let covered: RRType
         let signer: OwnerName
@@ -96,13 +96,13 @@ struct RelevantRecords {
         }
     }
 
-    /// The names from the one asked for along the CNAMEs of the answer section.
+    /// The names reached from the query name by following the CNAMEs in the answer section.
     private struct Chain {
-        /// CNAMEs followed; more are an attack on whoever follows them.
+        /// The maximum number of CNAMEs followed, to limit the cost of malicious chains.
         static let linksMax = 32
 
         private(set) var names: Set<OwnerName>
-        /// The name without a further CNAME, or the last before a loop closes.
+        /// The end of the chain, or the last name before it loops.
         private(set) var last: OwnerName
 
         init(question: Question, answers: [ResourceRecord]) {

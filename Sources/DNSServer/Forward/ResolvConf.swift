@@ -1,38 +1,38 @@
 package import NIOCore
 
-/// The name servers that a `resolv.conf` names, and how they are to be asked (resolv.conf(5)).
+/// The name servers and query options of a `resolv.conf` file (resolv.conf(5)).
 package struct ResolvConf: Sendable {
-    /// A line that was left out, and why.
+    /// A line that was ignored, and the reason.
     package struct IgnoredLine: Hashable, Sendable {
-        /// Counted from 1.
+        /// The one-based line number.
         package let line: Int
-        /// In words, with the value.
+        /// A description that includes the offending value.
         package let reason: String
     }
 
-    /// In the order of the file, without repetitions.
+    /// The name servers in file order, without duplicates.
     package private(set) var nameservers: [SocketAddress] = []
-    /// `rotate`: each question starts one server further on.
+    /// The `rotate` option: each query starts at the next server.
     package private(set) var rotates = false
-    /// `timeout`: how long a server is waited for.
+    /// The `timeout` option: how long to wait for a server.
     package private(set) var timeout: Duration?
-    /// `attempts`: how often every server is asked.
+    /// The `attempts` option: how many times each server is tried.
     package private(set) var attempts: Int?
-    /// Lines that should have told a name server and did not, and unknown keywords.
+    /// Lines with an invalid name server or option, or an unknown keyword.
     package private(set) var ignored: [IgnoredLine] = []
 
-    /// More than these are ignored, as by all resolvers.
+    /// Further name servers are ignored, as in other resolvers.
     package static let nameserversMax = 3
-    /// Larger values of the options are lowered to these, as glibc does.
+    /// Larger option values are clamped to these, as in glibc.
     private static let timeoutMax = 30
     private static let attemptsMax = 5
-    /// With the most patient options.
+    /// The limit on the total time for one query, whatever the options.
     private static let totalTimeoutMax = Duration.seconds(30)
-    /// More lines than these are not reported.
+    /// The maximum number of ignored lines reported.
     private static let ignoredMax = 16
     private static let otherKeywords: Set<Substring> = ["domain", "search", "sortlist", "lookup", "family"]
 
-    /// Reads the file's text. Scopes (`fe80::1%eth0`) are looked up among the machine's interfaces.
+    /// Parses the file's text. Scopes (`fe80::1%eth0`) are resolved against the machine's interfaces.
     package static func parse(_ text: String) -> ResolvConf {
         var result = ResolvConf()
         let plain = text.drop { $0 == "\u{feff}" }
@@ -61,9 +61,9 @@ package struct ResolvConf: Sendable {
         return result
     }
 
-    /// Who is asked: without servers the one of this machine, as by all resolvers.
+    /// Returns the upstreams to use. Like other resolvers, it falls back to 127.0.0.1 if the file lists no servers.
     ///
-    /// - Parameter policy: stands above the file's.
+    /// - Parameter policy: Overrides the file's policy.
     package func upstreams(policy: ForwardPolicy?) -> Upstreams {
         let own = (try? SocketAddress(ipAddress: "127.0.0.1", port: 53)).map { [$0] } ?? []
         var upstreams = Upstreams(
@@ -76,7 +76,7 @@ package struct ResolvConf: Sendable {
         return upstreams
     }
 
-    /// Takes one word of `options`; those that say nothing of servers are for programs that ask themselves.
+    /// Applies one word of an `options` line. Options that only concern stub resolvers are ignored.
     private mutating func take(_ option: Substring, line: Int) {
         if option == "rotate" { rotates = true }
         let parts = option.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
@@ -108,7 +108,7 @@ package struct ResolvConf: Sendable {
         ignored.append(IgnoredLine(line: line, reason: reason))
     }
 
-    /// `192.0.2.1`, `2001:db8::1`, `fe80::1%eth0` or, with a port, `[192.0.2.1]:5353` as the BSDs write it.
+    /// Parses `192.0.2.1`, `2001:db8::1`, `fe80::1%eth0` or the BSD form with a port, `[192.0.2.1]:5353`.
     private static func address(_ word: Substring) -> Result<SocketAddress, Reason> {
         var host = word
         var port = 53
@@ -130,7 +130,7 @@ package struct ResolvConf: Sendable {
         guard case .v6 = address else {
             return .failure(Reason(text: "'\(word)' has a scope but is not an IPv6 address"))
         }
-        // The host is numeric, as was checked: this resolves the scope and asks no name server.
+        // The host is known to be numeric, so this resolves only the scope and sends no DNS query.
         guard let scoped = try? SocketAddress.makeAddressResolvingHost(String(host), port: port) else {
             return .failure(Reason(text: "unknown interface '\(parts[1])' in '\(word)'"))
         }

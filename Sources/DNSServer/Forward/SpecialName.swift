@@ -1,29 +1,30 @@
 import DNSWire
 import NIOCore
 
-/// Why a name is not asked for at any server: by its domain, or by the addresses that a reverse name is about.
+/// A special-use name or reverse name that must not be forwarded to arbitrary servers.
 enum SpecialName: Sendable {
-    /// The DNS has no such name.
+    /// The name does not exist in the DNS and gets NXDOMAIN.
     case missing
-    /// The name has no records for those who ask a forwarder.
+    /// The name gets NODATA without being forwarded.
     case empty
-    /// The name means something at one site only, so that servers elsewhere must not hear of it.
+    /// The name is site-local and is forwarded only to servers with private addresses.
     case ofSite
 
     private static let domains: [(name: [UInt8], meaning: SpecialName)] = [
         // RFC 7686 §2, RFC 9476 §2, RFC 6761 §6.4.
         (Array("\u{05}onion\u{00}".utf8), .missing), (Array("\u{03}alt\u{00}".utf8), .missing),
         (Array("\u{07}invalid\u{00}".utf8), .missing),
-        // What encrypted transports a resolver has: the forwarders' certificates are not ours (RFC 9462).
+        // Discovery of encrypted resolvers (RFC 9462). The upstream's certificate would not be valid for this server.
         (Array("\u{08}resolver\u{04}arpa\u{00}".utf8), .empty),
         // RFC 8375 §4.
         (Array("\u{04}home\u{04}arpa\u{00}".utf8), .ofSite),
     ]
 
-    /// nil for names that anybody may be asked for.
+    /// Returns nil for ordinary names.
     init?(_ question: Question) {
         var name = question.name.folded.wire
-        // DS records are the parent's (RFC 4035 §3.1.4.1): resolvers that validate need them for what lies in no zone.
+        // DS records belong to the parent (RFC 4035 §3.1.4.1). Validating resolvers need them to prove that a name is
+        // unsigned.
         if question.type == .ds { name = TreeName.parent(of: name) ?? name }
         if let domain = Self.domains.first(where: { TreeName.isSubdomain(name, of: $0.name) }) {
             self = domain.meaning
@@ -47,7 +48,7 @@ extension ClientNetwork {
         ipv4([169, 254], 16), ipv6(loopback, 128), ipv6([0xfc], 7), ipv6([0xfe, 0x80], 10),
     ].compactMap { $0 }
 
-    /// Whose reverse names mean nothing to another host (RFC 6303 §4).
+    /// Networks whose reverse names are meaningful only on this host (RFC 6303 §4).
     fileprivate static let withinHost = [
         ipv4([127], 8), ipv4([0], 8), ipv4([255, 255, 255, 255], 32), ipv6(loopback, 127),
     ].compactMap { $0 }
@@ -64,7 +65,7 @@ extension ClientNetwork {
 }
 
 extension SocketAddress {
-    /// Whether it belongs to this host or its site.
+    /// Whether the address is loopback, private or link-local.
     var isOfPrivateUse: Bool {
         let address = ClientAddress(self)
         return ClientNetwork.ofPrivateUse.contains { $0.contains(address) }

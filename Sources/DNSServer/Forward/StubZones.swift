@@ -1,24 +1,24 @@
 package import DNSWire
 package import NIOCore
 
-/// A part of the name space that servers of its own answer for.
+/// A zone whose queries are forwarded to its own servers.
 package struct StubZone: Hashable, Sendable {
-    /// The zone's name; it and everything below are asked at `servers`.
+    /// The apex. Queries for it and all names below go to `servers`.
     package let name: OwnerName
     /// At least one address.
     package let servers: [SocketAddress]
 }
 
-/// Which names go to which stub servers. Immutable: who owns the table publishes a new one on every change.
+/// An immutable table of stub zones. Its owner publishes a new table on every change.
 package struct StubZones: Sendable {
     private let zones: [OwnerName: StubZone]
-    /// The label counts that occur, longest first: a match tries these only.
+    /// The distinct label counts of the zones, longest first. A match tries only these.
     private let depths: [Int]
 
     /// No stub zones.
     package static let none = StubZones([:])
 
-    /// Zones without servers are left out.
+    /// Zones without servers are omitted.
     package init(_ servers: [OwnerName: [SocketAddress]]) {
         var zones: [OwnerName: StubZone] = [:]
         for (name, addresses) in servers where !addresses.isEmpty {
@@ -28,13 +28,13 @@ package struct StubZones: Sendable {
         self.depths = Set(zones.keys.map(\.labelCount)).sorted(by: >)
     }
 
-    /// True when no name matches.
+    /// Whether there are no stub zones.
     package var isEmpty: Bool { zones.isEmpty }
     /// All zones, ordered by name.
     package var all: [StubZone] { zones.values.sorted { $0.name < $1.name } }
 
-    /// The zone with the longest name that `name` equals or lies below. O(different label counts); nothing is
-    /// allocated when the table is empty.
+    /// Returns the closest zone that contains `name`. O(distinct label counts); does not allocate if the table is
+    /// empty.
     package func match(_ name: OwnerName) -> StubZone? {
         guard !zones.isEmpty else { return nil }
         let labels = name.labelCount

@@ -2,30 +2,30 @@ import DNSClient
 import DNSWire
 import NIOCore
 
-/// How one try at one server ended.
+/// The outcome of one attempt at one server.
 enum ExchangeOutcome: Sendable {
     case answer(Message)
-    /// Ask again over TCP: the answer was cut, or too many packets were not ours.
+    /// Retry over TCP, because the response was truncated or too many packets did not match.
     case needsTCP
-    /// Ask again without EDNS.
+    /// Retry without EDNS.
     case withoutEDNS
-    /// Nothing came in time.
+    /// The attempt timed out.
     case silence
-    /// The network said no, or the server closed the connection.
+    /// A network error occurred, or the server closed the connection.
     case unreachable
 }
 
-/// Asks one server once.
+/// Sends one query to one upstream server.
 struct UpstreamExchange: Sendable {
-    /// Packets that are no answer to the query; after so many the socket is under attack, and TCP is used instead.
+    /// The number of mismatched packets after which spoofing is assumed and the query switches to TCP.
     static let unsuitableMax = 16
 
     let group: any EventLoopGroup
     var tap: ForwarderTap?
-    /// Called for every packet that is ignored, on an event loop.
+    /// Called on an event loop for each ignored packet.
     let noteUnsuitable: @Sendable () -> Void
 
-    /// Sends `query` and waits for its answer until `deadline`.
+    /// Sends `query` and waits for its response until `deadline`.
     func ask(
         _ query: UpstreamQuery, at server: SocketAddress, over transport: DNSTransport, until deadline: NIODeadline
     ) async -> ExchangeOutcome {

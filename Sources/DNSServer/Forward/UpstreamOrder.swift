@@ -1,11 +1,11 @@
-/// Whom to ask next: the policy's order, with servers that lately gave no answer behind the others.
+/// Orders the upstreams by policy, with recently unresponsive servers last.
 ///
-/// A pure value; the caller gives the time and the randomness.
+/// This is a pure value type. The caller supplies the time and the randomness.
 struct UpstreamOrder {
     private let policy: ForwardPolicy
     private let holdDownMilliseconds: Int64
     private var turn = 0
-    /// Per server, until when it comes last; monotonic milliseconds.
+    /// For each server, the time until which it is tried last, in monotonic milliseconds.
     private var heldUntil: [Int64]
 
     init(_ upstreams: Upstreams, holdDown: Duration) {
@@ -18,7 +18,7 @@ struct UpstreamOrder {
         self.heldUntil = Array(repeating: .min, count: count)
     }
 
-    /// The places of all servers in the order in which this question asks them. O(servers).
+    /// Returns all server indices in the order to try them for the next query. O(servers).
     mutating func next(now: Int64, random: ForwarderRandom) -> [Int] {
         guard !heldUntil.isEmpty else { return [] }
         var generator = random
@@ -33,23 +33,23 @@ struct UpstreamOrder {
         return order.filter { heldUntil[$0] <= now } + order.filter { heldUntil[$0] > now }
     }
 
-    /// `start`, `start + 1` … and round to the place before `start`.
+    /// Returns the indices `0..<count`, beginning at `start` and wrapping around.
     static func rotated(count: Int, start: Int) -> [Int] {
         Array(start..<count) + Array(0..<start)
     }
 
-    /// The server answered, whatever it said.
+    /// Records that a server responded, with any RCODE.
     mutating func noteAnswer(from place: Int) {
         guard heldUntil.indices.contains(place) else { return }
         heldUntil[place] = .min
     }
 
-    /// The server said nothing within its time, or could not be reached.
+    /// Records that a server timed out or was unreachable.
     mutating func noteSilence(of place: Int, now: Int64) {
         guard heldUntil.indices.contains(place) else { return }
         heldUntil[place] = now &+ holdDownMilliseconds
     }
 
-    /// The servers that come last now.
+    /// Returns the indices of the servers that are currently tried last.
     func silent(now: Int64) -> [Int] { heldUntil.indices.filter { heldUntil[$0] > now } }
 }

@@ -1,16 +1,16 @@
 import DNSWire
 
-/// One question as it is sent to an upstream server, and the judge of what comes back.
+/// A query as it is sent upstream, and the validation of its response.
 struct UpstreamQuery: Sendable {
-    /// What a packet from the server's address is.
+    /// The classification of a packet from the server.
     enum Verdict {
-        /// No answer to this query: ignored (RFC 5452 §9.1).
+        /// The packet does not match the query and is ignored (RFC 5452 §9.1).
         case unsuitable
-        /// An answer that must be asked for again over TCP.
+        /// The response is truncated and must be fetched over TCP.
         case truncated
-        /// The server does not know EDNS (RFC 6891 §7).
+        /// The server does not support EDNS (RFC 6891 §7).
         case withoutEDNS
-        /// A whole answer to this query.
+        /// A complete, matching response.
         case answer(Message)
     }
 
@@ -21,8 +21,8 @@ struct UpstreamQuery: Sendable {
     private let name: OwnerName
     private let hasEDNS: Bool
 
-    /// RD is always set: answers are shared between clients, and one without recursion would be of no use to the
-    /// others. Stub queries carry SkyDNS's mark against going round in circles.
+    /// RD is always set, because responses are shared between clients and a non-recursive one would be useless to the
+    /// others. Stub queries carry SkyDNS's loop detection option.
     init(_ request: ForwardRequest, id: UInt16, isStub: Bool, withEDNS: Bool) {
         self.id = id
         question = request.question
@@ -38,8 +38,7 @@ struct UpstreamQuery: Sendable {
         octets = ResponseWriter(limit: 512, id: id, flags: flags, question: question, edns: edns).finish()
     }
 
-    /// Judges a message from the server this query was sent to: id, QR, opcode and question must be ours, and all of
-    /// it must parse.
+    /// Validates a message from the server. Its ID, QR, opcode and question must match, and it must parse completely.
     func judge(_ octets: [UInt8]) -> Verdict {
         guard var reader = try? MessageReader(octets), reader.id == id, reader.flags.contains(.response),
             reader.flags.opcode == .query
@@ -49,7 +48,7 @@ struct UpstreamQuery: Sendable {
         guard reader.questionCount == 1, let echoed = try? reader.nextQuestion(), echoed.type == question.type,
             echoed.rrClass == question.rrClass, echoed.name.folded == name
         else { return .unsuitable }
-        // Servers may cut anywhere; nothing of such an answer is used.
+        // A server may truncate at any byte, so none of the response is used.
         if reader.flags.contains(.truncated) { return .truncated }
         guard let message = try? Message(reading: octets) else { return .unsuitable }
         if hasEDNS, refusesForm || message.rcode == .badVers { return .withoutEDNS }

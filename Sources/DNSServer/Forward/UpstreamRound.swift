@@ -2,17 +2,17 @@ import DNSClient
 import DNSWire
 import NIOCore
 
-/// One question's way through the servers: whom it is asked, how often, and what is made of what they say.
+/// Runs all attempts for one upstream query and evaluates the responses.
 ///
-/// Every server is asked once, and one server once more: the first that says SERVFAIL, at once, else the first that
-/// was silent, at the end. So there is one try more than there are servers. Where the number of attempts is set, all
-/// are asked in turn so often instead, except those that have refused.
+/// By default each server is tried once, and there is one extra attempt. It goes immediately to the first server that
+/// returns SERVFAIL, or else at the end to the first that did not respond. If `attempts` is set, the servers are
+/// instead tried in order that many times, skipping those that refused.
 struct UpstreamRound {
-    /// What came of it, and what was seen of the servers; places count in `upstreams`.
+    /// The result and the statistics of a round. Server indices refer to `upstreams`.
     struct Report: Sendable {
         var result: Forwarder.Resolution
         var answering: Set<Int> = []
-        /// The one whose answer is the result.
+        /// The index of the server whose response is the result.
         var answeredLast: Int?
         var silent: Set<Int> = []
         var sent = 0
@@ -25,23 +25,23 @@ struct UpstreamRound {
 
     let request: ForwardRequest
     let isStub: Bool
-    /// The servers in the order in which this question asks them.
+    /// The servers in the order to try them.
     let upstreams: Upstreams
     let bounds: ForwardedAnswer.TTLBounds
     let exchange: UpstreamExchange
     let random: ForwarderRandom
 
-    /// What one server's word is worth.
+    /// The evaluation of one server's response.
     private enum Worth {
         case answer(ForwardedAnswer)
-        /// Ask this server again, once.
+        /// SERVFAIL. The server may be retried once.
         case failing(ExtendedErrorCode?)
-        /// Ask another server; this is what to say if there is none.
+        /// Try another server, and return this error if none is left.
         case useless(RCODE, ExtendedErrorCode?)
         case nothing
     }
 
-    /// Asks until somebody answers usably, all have been asked, or the time is over.
+    /// Tries servers until one gives a usable response, all attempts are used, or the total timeout expires.
     func run() async -> Report {
         var report = Report(result: .failed(.servFail, .noReachableAuthority))
         let servers = upstreams.servers
@@ -81,12 +81,12 @@ struct UpstreamRound {
         return report
     }
 
-    /// How long the next try may take, so that all that are left get their turn.
+    /// Returns the timeout for the next attempt, leaving an equal share for the remaining ones.
     func share(of left: TimeAmount, triesLeft: Int) -> TimeAmount {
         min(TimeAmount(upstreams.queryTimeout), .nanoseconds(left.nanoseconds / Int64(max(1, triesLeft))))
     }
 
-    /// Asks one server, over TCP or without EDNS as well when its answer calls for that.
+    /// Queries one server, retrying over TCP or without EDNS if its response requires it.
     private func ask(_ place: Int, until deadline: NIODeadline, report: inout Report) async -> Worth {
         var transport = request.transport
         var withEDNS = true
@@ -135,7 +135,7 @@ struct UpstreamRound {
 }
 
 extension ForwarderCounters {
-    /// Adds what one round did.
+    /// Adds the statistics of one round.
     mutating func add(_ report: UpstreamRound.Report) {
         upstreamQueries += report.sent
         retries += max(0, report.tries - 1)

@@ -1,27 +1,27 @@
 package import NIOCore
 
-/// In which order the upstream servers are asked. Servers that lately gave no answer come last in every case.
+/// The order in which upstreams are tried. Recently unresponsive servers always come last.
 package enum ForwardPolicy: String, CaseIterable, Sendable {
-    /// A new random order for every question.
+    /// A new random order for every query.
     case random
-    /// Each question starts one server further on.
+    /// Each query starts at the next server.
     case rotate
     /// Always in the order given.
     case sequential
 }
 
-/// Who is asked for names of others, and how. A forwarder can be given others while it works.
+/// The upstream servers and how to query them. They can be replaced while a forwarder is running.
 package struct Upstreams: Hashable, Sendable {
-    /// Where questions go. Empty: only what the cache has is answered, all else is SERVFAIL.
+    /// The server addresses. If empty, queries that miss the cache get SERVFAIL.
     package var servers: [SocketAddress]
-    /// In which order they are asked.
+    /// The order in which the servers are tried.
     package var policy: ForwardPolicy
-    /// How long one server is waited for, once.
+    /// The timeout for one attempt.
     package var queryTimeout: Duration = .seconds(2)
-    /// How often every server is asked; nil: once, and one of them once more.
+    /// How many times each server is tried. Nil means once each, plus one extra attempt in total.
     package var attempts: Int?
-    /// How long all tries for one question take at most. Each try gets at most its even share of what is left, so
-    /// that every server is asked. Less than the five seconds that stub resolvers wait.
+    /// The time limit for all attempts of one query. Each attempt gets at most an equal share of what remains, so that
+    /// every server is tried. The default is below the five seconds that stub resolvers wait.
     package var totalTimeout: Duration = .milliseconds(4500)
 
     package init(servers: [SocketAddress], policy: ForwardPolicy) {

@@ -1,46 +1,43 @@
-/// Where a UDP thread has its questions from and leaves its answers: a socket of the kernel's (`DatagramSocket`), or a
-/// way past it.
+/// The source of a UDP worker's queries and the sink for its responses: a `DatagramSocket` or an AF_XDP socket.
 ///
-/// The thread takes a batch (`receive`), reads its slots, writes answers into slots to send from 0 on (`sendBytes`,
-/// `stage`), and sends them all (`flush`); then the slots are free for the next batch. Answers that come later leave by
-/// a `ReturnPath`, from any thread.
-///
-/// SAFETY: what conforms keeps these promises: a received slot is followed by 64 readable octets, and stands until the
-/// next `receive`; a slot to send has room for `sendSize` octets. `UDPWorker` passes received slots below the number
-/// that `receive` gave, and as many slots to send at most.
+/// The worker gets a batch with `receive`, writes responses to the send slots starting at 0 (`sendBytes`, `stage`), and
+/// sends them with `flush`, which frees the slots. Deferred responses are sent from any thread through a `ReturnPath`.
+/// SAFETY: conforming types guarantee that a receive slot is followed by 64 readable bytes and stays valid until the
+/// next `receive`, and that a send slot has room for `sendSize` bytes. `UDPWorker` passes only slot indices below the
+/// count that `receive` returned.
 protocol DatagramTransport: AnyObject, Sendable {
-    /// Octets of a slot to send: 64 more than the longest answer at least.
+    /// The size of a send slot, at least 64 bytes more than the longest response.
     var sendSize: Int { get }
 
-    /// Waits for datagrams, 200 ms at most. Their number, up to 64; 0 when none came.
+    /// Waits up to 200 ms for datagrams and returns their number, from 0 to 64.
     func receive() throws(SystemCallError) -> Int
 
-    /// The octets of a received slot; length 0 for what is no question.
+    /// Returns the bytes in a receive slot. The length is 0 if the datagram is unusable.
     func received(_ slot: Int) -> (bytes: UnsafeRawPointer, length: Int)
-    /// Who sent the datagram of a received slot.
+    /// Returns the sender of a received datagram.
     func client(_ slot: Int) -> ClientAddress
-    /// The same, and to which address.
+    /// Returns the source and destination of a received datagram.
     func ends(_ slot: Int) -> MessageEnds
-    /// Where an answer that comes later must go.
+    /// Returns the path for sending a deferred response.
     func returnPath(_ slot: Int) -> DatagramSocket.ReturnPath
 
     func sendBytes(_ slot: Int) -> UnsafeMutableRawPointer
-    /// Addresses a slot to send to whoever sent a received one.
+    /// Addresses a send slot to the sender of a received datagram.
     func stage(_ slot: Int, answering received: Int, length: Int)
     /// Sends the first `count` slots.
     func flush(_ count: Int) -> SentDatagrams
 
-    /// Answers from here until the worker is to stop: `worker.answer(from: self)`, which is thus compiled for each type
-    /// by itself and looks nothing up for a datagram.
+    /// Serves until the worker stops. Implementations call `worker.answer(from: self)`, so that the loop is specialized
+    /// for each type and needs no dynamic dispatch per datagram.
     func serve(_ worker: UDPWorker) -> SystemCallError?
 }
 
-/// What became of a batch of answers.
+/// The result of sending a batch of responses.
 struct SentDatagrams {
-    /// Those that would not leave, and are lost, as UDP may lose them.
+    /// Responses that the kernel refused. They are dropped.
     var refused = 0
-    /// Those that left together with others, in one message of several segments.
+    /// Responses that were sent together as segments of one message.
     var joined = 0
-    /// Messages of several segments that would not leave as such, so that their answers were sent one by one.
+    /// Segmented messages that the kernel rejected, whose responses were then sent individually.
     var parted = 0
 }

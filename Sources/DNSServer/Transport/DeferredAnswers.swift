@@ -4,11 +4,11 @@ import Logging
 import RegistryStore
 import Synchronization
 
-/// A question that left the hot path, with the way back to its client.
+/// A query that left the hot path, with the return path to its client.
 struct DeferredQuery: Sendable {
     enum Path: Sendable {
         case udp(DatagramSocket.ReturnPath)
-        /// Who asked, and what takes the answer; an empty one means that none comes.
+        /// The connection's addresses, and a callback for the response. An empty array means that there is none.
         case tcp(MessageEnds, @Sendable ([UInt8]) -> Void)
     }
 
@@ -20,7 +20,7 @@ struct DeferredQuery: Sendable {
     var slowPriority: SlowQueryQueue.Priority?
     private let start = ContinuousClock.now
 
-    /// Since it left its thread.
+    /// The time since the query was deferred.
     var age: Duration { start.duration(to: .now) }
 
     var ends: MessageEnds {
@@ -42,9 +42,9 @@ struct DeferredQuery: Sendable {
 
 /// Answers deferred queries: forwards them, resolves their external targets, or hands them to the slow-query thread.
 final class DeferredAnswers: Sendable {
-    /// Questions waiting or being asked at most; more are answered SERVFAIL at once.
+    /// The maximum number of deferred queries. Further ones get SERVFAIL immediately.
     static let inFlightMax = 8192
-    /// How often an answer may turn out to need further external names.
+    /// The maximum number of rounds of external lookups for one response.
     static let roundsMax = 9
 
     private let view: DNSView
@@ -54,7 +54,7 @@ final class DeferredAnswers: Sendable {
     private let stubs: StubMatcher?
     private let clock: RegistryClock
     private let udpSizes: UDPSizes
-    /// Whether the engine's taps want to know of questions.
+    /// Whether the engine has any query taps.
     private let isTapped: Bool
     let latency = LatencyHistogram()
     private let inFlight = Atomic<Int>(0)
@@ -78,12 +78,12 @@ final class DeferredAnswers: Sendable {
         (stream, continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.inFlightMax))
     }
 
-    /// Questions under way, and those refused because too many were.
+    /// The number of queries in flight, and the total rejected because of the limit.
     var counts: (inFlight: Int, refused: UInt64) {
         (inFlight.load(ordering: .relaxed), refusedAtBound.load(ordering: .relaxed))
     }
 
-    /// Takes a question from a hot-path thread; never blocks.
+    /// Accepts a query from a hot-path thread without blocking.
     func submit(_ query: DeferredQuery) {
         if case .slow(let priority) = query.deferral { return submitSlow(query, priority) }
         guard inFlight.add(1, ordering: .relaxed).newValue <= Self.inFlightMax else {
@@ -114,13 +114,13 @@ final class DeferredAnswers: Sendable {
         }
     }
 
-    /// Whose questions for other names are forwarded from now on.
+    /// Sets the client networks that are allowed recursion.
     func allow(_ networks: [ClientNetwork]) { forwarder.kept.clients = networks }
 
-    /// Whose they are now.
+    /// The client networks that are allowed recursion.
     var allowed: [ClientNetwork] { forwarder.kept.clients }
 
-    /// Works until `stop`.
+    /// Processes queries until `stop` is called.
     func run() async {
         await withDiscardingTaskGroup { group in
             for await query in stream {
@@ -150,7 +150,7 @@ final class DeferredAnswers: Sendable {
         if case .external(let questions) = query.deferral { return await compose(query, questions) }
         guard let request = request(of: query) else { return failure(.formErr, nil, query) }
         if case .stub = query.deferral {
-            // The zone may have gone since the thread looked.
+            // The zone may have been removed since the query was deferred.
             guard let name = questionName(query), let zone = stubs?.zone(for: name, client: query.client) else {
                 return failure(.servFail, nil, query)
             }
@@ -162,7 +162,7 @@ final class DeferredAnswers: Sendable {
         return await ask(request, of: query, at: nil)
     }
 
-    /// A question as others are asked it; nil when it is none.
+    /// Converts a query to a forward request, or returns nil if it is malformed.
     private func request(of query: DeferredQuery) -> ForwardRequest? {
         let transport: DNSTransport = query.transport == .tcp ? .tcp : .udp
         var request = ForwardRequest(query: query.bytes, transport: transport, limit: limit(query))
@@ -170,14 +170,14 @@ final class DeferredAnswers: Sendable {
         return request
     }
 
-    /// What others say to a question whose client may have them asked: the servers of a stub zone, or the forwarders.
+    /// Forwards an authorized query to a stub zone's servers or, if `zone` is nil, to the upstreams.
     func ask(_ request: ForwardRequest, of query: DeferredQuery, at zone: StubZone?) async -> [UInt8] {
         if let zone { return bytes(await forwarder.forward(request, to: zone), query) }
         if forwarder.isTooShort(request.question), view.isAboveZone(request.question.name.folded.wire) {
             return failure(.noError, nil, query)
         }
         guard request.recursionDesired else {
-            // Who does not want others to be asked gets what is here.
+            // Without RD, answer only from the cache.
             return forwarder.cachedAnswer(request).map { bytes($0, query) }
                 ?? failure(.refused, .notAuthoritative, query)
         }
@@ -204,7 +204,7 @@ final class DeferredAnswers: Sendable {
         }
     }
 
-    /// Asks for the external parts of an answer until it needs no more.
+    /// Resolves external targets until the response is complete.
     private func compose(_ query: DeferredQuery, _ first: Set<ExternalQuestion>) async -> [UInt8] {
         var known: [ExternalQuestion: ExternalAnswer] = [:]
         var missing = first
@@ -217,8 +217,7 @@ final class DeferredAnswers: Sendable {
         return failure(.servFail, nil, query)
     }
 
-    /// What the forwarders say of names that an answer leads to. Those beyond the bound count as failed, so that the
-    /// answer ends.
+    /// Resolves external targets concurrently. Those beyond the first 64 count as failed, so that composing terminates.
     func answers(to questions: Set<ExternalQuestion>) async -> [ExternalQuestion: ExternalAnswer] {
         var answers = await withTaskGroup(of: (ExternalQuestion, ExternalAnswer).self) { group in
             for question in questions.prefix(64) { group.addTask { (question, await self.lookup(question)) } }
@@ -276,7 +275,7 @@ final class DeferredAnswers: Sendable {
         let parsed = parsed(query)
         let bytes = query.bytes
         var span = out.mutableSpan
-        // SAFETY: octets of arrays, of which every pattern is valid.
+        // SAFETY: the span covers a byte array, for which every bit pattern is valid.
         var output = unsafe span.mutableBytes
         let length = unsafe ErrorResponse.write(
             parsed, message: bytes.span.bytes, rcode: rcode, extendedError: extended,

@@ -1,9 +1,9 @@
-/// Questions as dnstap tells them: messages of its schema (dnstap.proto) in Frame Streams.
+/// Encodes queries and responses as dnstap messages (dnstap.proto) in Frame Streams.
 package struct DnstapFrames: Sendable {
-    /// What the frames hold, as both sides agree on it.
+    /// The content type negotiated in the handshake.
     static let contentType = Array("protobuf:dnstap.Dnstap".utf8)
 
-    /// The frames that hold no data.
+    /// The control frame types.
     package enum Control: UInt32, Sendable {
         case accept = 1
         case start, stop, ready, finish
@@ -13,14 +13,14 @@ package struct DnstapFrames: Sendable {
     private let version: [UInt8]
 
     /// - Parameters:
-    ///   - identity: the server's name.
-    ///   - version: its program's.
+    ///   - identity: The server's name.
+    ///   - version: The server's software version.
     package init(identity: String, version: String) {
         self.identity = Array(identity.utf8)
         self.version = Array(version.utf8)
     }
 
-    /// A control frame: an escape of length 0, its own length, the type, and what the frames will hold.
+    /// Encodes a control frame: a zero-length escape, the frame length, the type and, where required, the content type.
     package static func control(_ type: Control) -> [UInt8] {
         var body: [UInt8] = []
         body.append(bigEndian: type.rawValue)
@@ -36,14 +36,14 @@ package struct DnstapFrames: Sendable {
 
     // MARK: Messages
 
-    /// Adds a question, and its answer if it got one: two frames.
+    /// Appends a frame for the query and, if it got a response, one for the response.
     package func append(_ question: TappedQuestion, to frames: inout [UInt8]) {
         let isForwarded = question.facts.isForwarded
         append(question, type: isForwarded ? 7 : 5, to: &frames)
         if !question.answer.isEmpty { append(question, type: isForwarded ? 8 : 6, to: &frames) }
     }
 
-    /// - Parameter type: of `Message.Type`: an odd one for a question, an even one for an answer.
+    /// - Parameter type: A dnstap `Message.Type`. Odd values are queries and even values are responses.
     private func append(_ question: TappedQuestion, type: UInt64, to frames: inout [UInt8]) {
         let facts = question.facts
         let isAnswer = type & 1 == 0
@@ -67,14 +67,14 @@ package struct DnstapFrames: Sendable {
         whole.add(1, identity)
         whole.add(2, version)
         whole.add(14, message.octets)
-        // It is a message.
+        // `Dnstap.type` is MESSAGE.
         whole.add(15, 1)
         frames.append(bigEndian: UInt32(truncatingIfNeeded: whole.octets.count))
         frames += whole.octets
     }
 }
 
-/// A message of Protocol Buffers, field by field.
+/// A minimal Protocol Buffers encoder.
 private struct ProtobufMessage {
     private(set) var octets: [UInt8] = []
 
@@ -100,7 +100,7 @@ private struct ProtobufMessage {
         octets += value
     }
 
-    /// A time: seconds in one field, and the nanoseconds behind them, of fixed length, in the next.
+    /// Adds a timestamp as seconds in `field` and fixed32 nanoseconds in the following field.
     mutating func add(_ field: UInt64, time: Int64) {
         add(field, UInt64(max(0, time) / 1_000_000_000))
         varint((field + 1) << 3 | 5)
@@ -109,9 +109,9 @@ private struct ProtobufMessage {
     }
 }
 
-/// Reads the control frames that the reader of a stream sends.
+/// Parses the control frames that a Frame Streams receiver sends.
 package struct FrameStreamReplies: Sendable {
-    /// A peer that sends a longer one is none of ours.
+    /// Longer control frames are treated as malformed.
     private static let lengthMax = 512
 
     package struct Malformed: Error { package init() {} }
@@ -120,7 +120,7 @@ package struct FrameStreamReplies: Sendable {
 
     package init() {}
 
-    /// Takes octets as they come, and gives the frames that are complete with them.
+    /// Buffers received bytes and returns the control frames that they complete.
     package mutating func take(_ octets: some Sequence<UInt8>) throws(Malformed) -> [DnstapFrames.Control] {
         pending += octets
         var controls: [DnstapFrames.Control] = []
@@ -137,7 +137,7 @@ package struct FrameStreamReplies: Sendable {
         return controls
     }
 
-    /// Whether dnstap is among the contents that are named; who names none takes all.
+    /// Whether the content types include dnstap. An empty list accepts everything.
     private static func accepts(_ fields: ArraySlice<UInt8>) -> Bool {
         var rest = fields
         while rest.count >= 8 {

@@ -1,28 +1,27 @@
 import DNSWire
 import RegistryStore
 
-/// What came of the octets of a TCP stream.
+/// The result of processing the buffered bytes of a TCP stream.
 struct StreamAnswers {
-    /// Octets of the stream that are done with.
+    /// The number of input bytes consumed.
     var taken = 0
     var questions = 0
-    /// Octets of the answers, each behind its length, at the start of the scratch.
+    /// The total size of the length-prefixed responses at the start of the scratch buffer.
     var octets = 0
-    /// Whether something came that is no message, so that nothing behind it can be read.
+    /// Whether an invalid frame made the rest of the stream unreadable.
     var isBroken = false
 }
 
-/// Answers to all whole messages of a TCP stream, in one piece.
-///
-/// SAFETY: besides the invariants of `EngineBox`: a stream is followed by 64 readable octets. A message is looked at
-/// only when all of its octets are there. The scratch has room for the longest answer behind `streamMax` octets.
+/// Answers all complete messages of a TCP stream into one buffer.
+/// SAFETY: in addition to the invariants of `EngineBox`, a stream is followed by 64 readable bytes. A message is read
+/// only when it is complete. The scratch buffer has room for the longest response after `streamMax` bytes.
 extension EngineBox {
-    /// Octets of answers after which what was written must leave first.
+    /// The number of response bytes after which the buffer must be flushed.
     static let streamMax = 1 << 18
 
-    /// Answers whole messages inside an epoch, until there are none or `streamMax` is reached.
+    /// Answers complete messages until none are left or `streamMax` is reached. Call this inside an epoch.
     ///
-    /// - Parameter wait: takes a question that cannot be answered at once; false when there must not be another one.
+    /// - Parameter wait: Takes a deferred query. Returns false to stop processing.
     func answer(
         stream: UnsafeRawBufferPointer, ends: MessageEnds, wait: ([UInt8], AnswerEngine.Deferral) -> Bool
     ) -> StreamAnswers {
@@ -58,7 +57,7 @@ extension EngineBox {
         return done
     }
 
-    /// Prepares the next whole messages, as many as the engine looks ahead; returns their number.
+    /// Prepares up to one batch of complete messages and returns their number.
     private func prepare(_ stream: UnsafeRawBufferPointer, _ done: inout StreamAnswers) -> Int {
         var place = done.taken
         for slot in 0..<AnswerEngine.slots {
@@ -75,8 +74,8 @@ extension EngineBox {
         return AnswerEngine.slots
     }
 
-    /// The message whose length stands at `place`; nil when it is not there as a whole. One that is too short to be a
-    /// message is given without waiting for its end.
+    /// Returns the message whose length prefix is at `place`, or nil if it is incomplete. A message shorter than a DNS
+    /// header is returned without waiting for its bytes.
     static func message(in stream: UnsafeRawBufferPointer, at place: Int) -> UnsafeRawBufferPointer? {
         guard stream.count - place >= 2 else { return nil }
         let length = unsafe Int(UInt16(bigEndian: stream.loadUnaligned(fromByteOffset: place, as: UInt16.self)))

@@ -1,23 +1,21 @@
 import DNSWire
 
-/// An engine as an object, for the threads and event loops that own one each, with an output buffer.
-///
-/// SAFETY: the invariants of this file: used by its owner only, one call at a time; `Sendable` because it is handed
-/// over
-/// once, before its owner starts. Queries given as arrays get 64 octets of slack here; the scratch has room for
-/// `streamMax` octets and an answer behind them.
+/// A reference wrapper for an engine and its output buffer. Each thread and event loop owns one.
+/// SAFETY: only the owner uses the box, one call at a time. It is `Sendable` because it is handed over once, before its
+/// owner starts. Queries passed as arrays get 64 bytes of padding here. The scratch buffer has room for `streamMax`
+/// bytes plus one response.
 @safe
 final class EngineBox: @unchecked Sendable {
-    /// Of the longest answer with its slack.
+    /// The size of the longest response, including padding.
     static let answerSize = 65_535 + 128
-    /// Pages that are never written to cost nothing.
+    /// Untouched pages use no physical memory.
     private static let scratchSize = streamMax + 2 + answerSize
 
     var value: AnswerEngine
     let latency = LatencyHistogram()
-    /// Whether somebody writes questions down.
+    /// Whether there are any query taps.
     let isTapped: Bool
-    /// Rings of the engine's owner alone.
+    /// The tap rings, which only this engine's owner writes to.
     private let taps: [TapRing]
     private var measuredAt = Int64.min
     let scratch = unsafe RawBlock.allocate(scratchSize)
@@ -30,8 +28,8 @@ final class EngineBox: @unchecked Sendable {
 
     deinit { unsafe scratch.free() }
 
-    /// Whether what comes at `now` is measured, and from when on: once in a millisecond, so that a thread reads the
-    /// clock for it less often the more it has to do.
+    /// Returns a start time if this batch should be timed. At most one batch per millisecond is, so the clock is read
+    /// less often per query under load.
     func startMeasuring(now: Int64) -> ContinuousClock.Instant? {
         guard now != measuredAt else { return nil }
         measuredAt = now
@@ -43,8 +41,8 @@ final class EngineBox: @unchecked Sendable {
         value.counters = EngineCounters()
     }
 
-    /// Answers a query, inside an epoch. Its octets are in the scratch: read them with `withAnswer`.
-    /// Returns their number, 0 to stay silent, -1 when the engine's `deferral` says what to do.
+    /// Answers a query into the scratch buffer, to be read with `withAnswer`. Call this inside an epoch. Returns the
+    /// response length, 0 to send nothing, or -1 if the engine's `deferral` is set.
     func answer(_ query: [UInt8], transport: AnswerEngine.Transport, client: ClientAddress) -> Int {
         let padded = query + [UInt8](repeating: 0, count: 64)
         return unsafe padded.withUnsafeBytes { bytes in
@@ -55,7 +53,7 @@ final class EngineBox: @unchecked Sendable {
         }
     }
 
-    /// The second try of a deferred query, now that its external parts are known. Returns as `answer`.
+    /// Retries a deferred query with its upstream responses. Returns the same values as `answer`.
     func answer(
         _ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], transport: AnswerEngine.Transport,
         client: ClientAddress
@@ -69,24 +67,24 @@ final class EngineBox: @unchecked Sendable {
         }
     }
 
-    /// Whether somebody wants a question that is answered now, in monotonic milliseconds.
+    /// Whether any tap wants a query answered at `now`, in monotonic milliseconds.
     func isWanted(now: Int64) -> Bool { isTapped && taps.contains { $0.isDue(now: now) } }
 
-    /// Hands a question and its answer to those who write them down.
+    /// Passes a query and its response to the taps.
     ///
-    /// - Parameter now: monotonic milliseconds.
+    /// - Parameter now: The current time in monotonic milliseconds.
     func note(
         _ facts: QuestionFacts, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
         for tap in taps { unsafe tap.note(facts, query, answer, now: now) }
     }
 
-    /// The same of messages that are arrays.
+    /// Passes a query and its response, given as arrays, to the taps.
     func note(_ facts: QuestionFacts, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
         for tap in taps { tap.note(facts, query, answer, now: now) }
     }
 
-    /// Answers a query for who asks why. Returns as `answer`.
+    /// Answers a query and records the reasons in `notes`. Returns the same values as `answer`.
     func explain(_ query: [UInt8], externals: [ExternalQuestion: ExternalAnswer], notes: AnswerNotes) -> Int {
         let padded = query + [UInt8](repeating: 0, count: 64)
         return unsafe padded.withUnsafeBytes { bytes in
@@ -97,7 +95,7 @@ final class EngineBox: @unchecked Sendable {
         }
     }
 
-    /// The first `length` octets of the scratch.
+    /// Calls `body` with the first `length` bytes of the scratch buffer.
     func withAnswer<R>(_ length: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
         let count = min(max(0, length), Self.scratchSize)
         return unsafe body(UnsafeRawBufferPointer(start: scratch.pointer(at: 0, count: count), count: count))

@@ -1,14 +1,14 @@
 import Synchronization
 
-/// How long answers took, counted in ranges.
+/// A histogram of response latencies.
 package struct LatencyCounts: Sendable {
-    /// The longest time of each range; what took longer than all of them has one more.
+    /// The upper bound of each bucket. One more bucket holds longer latencies.
     package static let bounds: [Duration] =
         [10, 25, 50, 100, 250, 500].map { .microseconds($0) } + [1, 5, 25, 100, 250, 500].map { .milliseconds($0) }
         + [1, 2, 5, 10].map { .seconds($0) }
 
     package private(set) var answers = [UInt64](repeating: 0, count: bounds.count + 1)
-    /// The times of all answers together.
+    /// The sum of all latencies.
     package private(set) var seconds = 0.0
 
     package init() {}
@@ -24,7 +24,7 @@ package struct LatencyCounts: Sendable {
     }
 }
 
-/// Counts of one thread, or of few answers: its lock is the thread's own but for the moments in which it is read.
+/// A lock-protected histogram for one thread or for infrequent responses. The lock is rarely contended.
 final class LatencyHistogram: Sendable {
     private let counts = Mutex(LatencyCounts())
 

@@ -1,13 +1,13 @@
 import Synchronization
 
-/// How a part of the server shows that it is alive: by a number that goes on.
+/// A liveness signal: a counter that keeps changing while a component is running.
 ///
-/// Whoever watches reads it now and then and is never made to wait, whatever the part waits for.
+/// A watchdog polls it, and reading it never blocks, even if the component does.
 package struct LifeSign: Sendable {
-    /// The part, for operators.
+    /// The component's name, as shown to operators.
     package let name: String
-    /// Another value whenever the part has done something since the last call, at least once a second; nil while
-    /// nothing is expected of it.
+    /// Returns a value that changes at least once a second while the component is alive, or nil while it is not
+    /// expected to run.
     package let count: @Sendable () -> UInt64?
 
     package init(_ name: String, count: @escaping @Sendable () -> UInt64?) {
@@ -15,10 +15,10 @@ package struct LifeSign: Sendable {
         self.count = count
     }
 
-    /// The sign of something that carries out what it is given, such as an event loop: each call asks it for an echo,
-    /// unless the last one has yet to come.
+    /// Creates a signal for an executor such as an event loop. Each poll submits a probe task, unless the previous one
+    /// is still pending.
     ///
-    /// - Parameter execute: hands over work without waiting for it.
+    /// - Parameter execute: Submits work without waiting for it.
     package static func echo(
         _ name: String, execute: @escaping @Sendable (@escaping @Sendable () -> Void) -> Void
     ) -> LifeSign {

@@ -2,17 +2,17 @@ import Glibc
 import NIOCore
 import Synchronization
 
-/// Where the DNS listens by the kernel's sockets. What is answered past the kernel (`XDPInterface`) is asked at the
-/// same places, and its answers that come later leave by these sockets.
+/// The DNS server's regular kernel sockets. `XDPInterface` serves the same addresses and sends its deferred responses
+/// through them.
 final class OrdinarySockets: Sendable {
     private struct Listener: Sendable {
         let address: SocketAddress
-        /// Of a wildcard for IPv6: whether it leaves IPv4 alone.
+        /// Whether an IPv6 wildcard listener excludes IPv4.
         let onlyIPv6: Bool
-        /// The one that was bound last. Its thread owns it.
+        /// The most recently bound socket, which its worker thread owns.
         weak var socket: DatagramSocket?
 
-        /// Whether it is asked at an address of this machine.
+        /// Whether the listener receives packets sent to this local address.
         func takes(_ asked: ClientAddress) -> Bool {
             guard address.isWildcard else { return ClientAddress(address) == asked }
             return asked.isIPv4 ? address.family == AF_INET || !onlyIPv6 : address.family == AF_INET6
@@ -21,17 +21,17 @@ final class OrdinarySockets: Sendable {
 
     private let listeners = Mutex<[Listener]>([])
 
-    /// Takes the place of the socket that was there.
+    /// Registers a socket, replacing the previous one for the address.
     func note(_ socket: DatagramSocket, at address: SocketAddress, onlyIPv6: Bool) {
         let new = Listener(address: address, onlyIPv6: onlyIPv6, socket: socket)
         listeners.withLock { listeners in
             listeners.removeAll { $0.address == address }
-            // A wildcard stands back behind a single address, as in the kernel.
+            // As in the kernel, a specific address takes precedence over a wildcard.
             listeners.insert(new, at: address.isWildcard ? listeners.count : 0)
         }
     }
 
-    /// A socket that can send from where a client has asked; nil while there is none. And whether it is one of IPv6.
+    /// Returns a socket that can send from the address that a client queried, or nil if there currently is none.
     func socket(for asked: ClientAddress, port: UInt16) -> (socket: DatagramSocket, isIPv6: Bool)? {
         listeners.withLock { listeners in
             guard let found = listeners.first(where: { $0.address.port == Int(port) && $0.takes(asked) }) else {
@@ -41,10 +41,11 @@ final class OrdinarySockets: Sendable {
         }
     }
 
-    /// Whether any listener is asked at all addresses of an interface.
+    /// Whether any listener is bound to a wildcard address.
     var hasWildcard: Bool { listeners.withLock { $0.contains { $0.address.isWildcard } } }
 
-    /// Where clients on a network ask: at the listeners' own addresses, and at those of the interface for a wildcard.
+    /// Returns the non-loopback endpoints that clients can query. Wildcard listeners expand to the interface's
+    /// addresses, `own`.
     func places(at own: [ClientAddress]) -> Set<AskedPlace> {
         let all = listeners.withLock { $0 }
         return Set(
@@ -56,13 +57,13 @@ final class OrdinarySockets: Sendable {
     }
 }
 
-/// Where a question goes.
+/// A local address and port that receives queries.
 struct AskedPlace: Hashable, Sendable {
     let address: ClientAddress
     let port: UInt16
 }
 
 extension ClientAddress {
-    /// Whether it never leaves a machine (127.0.0.0/8 and ::1).
+    /// Whether the address is in 127.0.0.0/8 or is ::1.
     fileprivate var isLoopback: Bool { bits == 1 || isIPv4 && bits >> 24 & 0xFF == 127 }
 }

@@ -1,20 +1,20 @@
 import CDatagram
 
-/// Whether a thread that answers questions goes before the others on its CPU.
+/// Raises a DNS thread's scheduling priority while its CPU usage is moderate.
 ///
-/// An ordinary thread that wakes again just after it has run often waits until the one that runs has ended its work: a
-/// question then waits 2 ms for the write of a hundred registrations. One that goes first does not. So that a flood of
-/// questions leaves writes and heartbeats their part, it steps back when it takes three quarters of a CPU, and tries
-/// again after ten times as long as it took to see that.
+/// At normal priority, a thread that wakes soon after running often waits for the current thread to finish: 2 ms for a
+/// write of a hundred registrations. A raised priority avoids that. To keep a query flood from starving writes and
+/// heartbeats, the thread drops to normal priority at 75% CPU usage, and reconsiders after ten times the measuring
+/// interval.
 struct Precedence {
-    /// In milliseconds: what is looked at, while it goes first and while it does not.
+    /// The measuring intervals in milliseconds, at raised and at normal priority.
     private static let (short, long): (Int64, Int64) = (50, 500)
 
     private(set) var goesFirst = false
     private var isPossible = true
     private var last: (now: Int64, ran: Int64)?
 
-    /// To be called whenever the thread has something to do, with monotonic milliseconds.
+    /// Reevaluates the priority. Call this for each batch, with the time in monotonic milliseconds.
     mutating func look(now: Int64) {
         let interval = goesFirst ? Self.short : Self.long
         if !isPossible || last.map({ now &- $0.now < interval }) ?? false { return }
@@ -23,7 +23,9 @@ struct Precedence {
         if isPossible { goesFirst = wanted }
     }
 
-    /// - Parameter ran: nanoseconds that the thread has had a CPU for.
+    /// Returns whether CPU usage since the last call was below 75%, or nil on the first call.
+    ///
+    /// - Parameter ran: The thread's total CPU time in nanoseconds.
     mutating func judge(now: Int64, ran: Int64) -> Bool? {
         defer { last = (now, ran) }
         return last.map { last in (ran &- last.ran) &* 4 < (now &- last.now) &* 3_000_000 }

@@ -1,25 +1,24 @@
 package import DNSWire
 import Synchronization
 
-/// Takes questions with their answers from the threads that give them, for somebody who writes them down: the log of
-/// questions, or dnstap.
+/// Collects queries and responses from the DNS threads for the query log or dnstap.
 ///
-/// Each thread has a ring of octets of its own here. It never waits and takes no memory: what finds no room is left
-/// out, and counted.
+/// Each thread writes to its own ring buffer, without blocking or allocating. Entries that don't fit are dropped and
+/// counted.
 package final class QueryTap: Sendable {
     package enum Choice: String, Sendable {
-        /// One in each tenth of a second.
+        /// One query every 100 ms.
         case sampled
         case all
     }
 
     package enum Extent: Sendable {
-        /// Answered questions of clients: the question, and the header of the answer.
+        /// Answered client queries only, reduced to the question and the response header.
         case questions
-        /// Whole messages, also those that got no answer, and those of the forwarder.
+        /// Complete messages, including unanswered and upstream queries.
         case messages
 
-        /// Octets that wait for the reader in each ring.
+        /// The size of each ring buffer in bytes.
         var capacity: Int { self == .questions ? 1 << 19 : 1 << 21 }
     }
 
@@ -27,40 +26,40 @@ package final class QueryTap: Sendable {
     private let sample: QuestionSample?
     private let rings = Mutex<[TapRing]>([])
 
-    /// - Parameter choice: nil takes none for now.
+    /// - Parameter choice: Which queries to collect. Nil collects none until `use` is called.
     package init(_ choice: Choice?, of extent: Extent = .questions) {
         self.extent = extent
         sample = choice == .all && extent == .messages ? nil : QuestionSample(choice)
     }
 
-    /// Takes others from now on; a tap of all messages stays one.
+    /// Changes which queries are collected. A tap created for all messages cannot be changed.
     package func use(_ choice: Choice?) { sample?.use(choice) }
 
-    /// Whether it takes any.
+    /// Whether the tap collects any queries.
     package var isOn: Bool { sample?.isOn ?? true }
 
-    /// A ring for one thread, or for those that take turns.
+    /// Creates a ring for one writer at a time.
     func makeRing() -> TapRing {
         let ring = TapRing(capacity: extent.capacity, isWhole: extent == .messages, sample: sample)
         rings.withLock { $0.append(ring) }
         return ring
     }
 
-    /// Hands over what has come since the last call, each ring in its order. One caller at a time.
+    /// Passes the entries added since the last call to `body`, in order within each ring. Calls must not overlap.
     package func take(_ body: (TappedQuestion) -> Void) {
         for ring in rings.withLock({ $0 }) { ring.take(body) }
     }
 
-    /// Questions that found no room, since the start.
+    /// The total number of queries dropped because a ring was full.
     package var leftOut: Int { rings.withLock { $0 }.reduce(0) { $0 + $1.leftOut } }
 }
 
-/// Chooses questions: none, all, or one in each tenth of a second, whichever thread has it.
+/// Samples queries across all threads: none, all, or one every 100 ms.
 final class QuestionSample: Sendable {
     private static let milliseconds: Int64 = 100
-    /// 0: none; 1: a sample; 2: all.
+    /// 0 for none, 1 for sampled and 2 for all.
     private let choice: Atomic<Int>
-    /// From when on the next one may be taken, in monotonic milliseconds.
+    /// The earliest time for the next sample, in monotonic milliseconds.
     private let next = Atomic<Int64>(.min)
 
     init(_ choice: QueryTap.Choice?) { self.choice = Atomic(Self.number(choice)) }
@@ -82,7 +81,7 @@ final class QuestionSample: Sendable {
         return choice == 1 ? now >= next.load(ordering: .relaxed) : choice == 2
     }
 
-    /// Whether the one answered at `now` is it: the first one to ask.
+    /// Whether to collect the query answered at `now`. When sampling, the first caller in an interval wins.
     func wants(now: Int64) -> Bool {
         let choice = choice.load(ordering: .relaxed)
         guard choice == 1 else { return choice == 2 }
@@ -94,7 +93,7 @@ final class QuestionSample: Sendable {
     }
 }
 
-/// Who asked whom. What is not known is 0.
+/// The client and server endpoints of a message. Unknown values are 0.
 struct MessageEnds: Sendable, BitwiseCopyable {
     var client = ClientAddress(octets: [])
     var clientPort: UInt16 = 0
@@ -102,41 +101,41 @@ struct MessageEnds: Sendable, BitwiseCopyable {
     var serverPort: UInt16 = 0
 }
 
-/// What is known of a question beside its octets.
+/// The metadata of a tapped query.
 struct QuestionFacts: Sendable, BitwiseCopyable {
     var ends: MessageEnds
     var isTCP: Bool
-    /// Whether this server asked, as a forwarder.
+    /// Whether this server sent the query upstream.
     var isForwarded = false
     /// Nanoseconds since 1970-01-01 UTC.
     var askedAt: Int64
     var answeredAt: Int64
-    /// Octets of the answer; 0: there was none.
+    /// The response size in bytes, or 0 if there was no response.
     var answerLength = 0
 }
 
-/// A question and what became of it.
+/// A query and its response, as collected by a `QueryTap`.
 package struct TappedQuestion: Sendable {
     let facts: QuestionFacts
-    /// As much of them as the tap keeps.
+    /// The query bytes. Like `answer`, they may be shortened by the tap.
     let query: ArraySlice<UInt8>
     let answer: ArraySlice<UInt8>
 
-    /// When it was answered, in milliseconds since 1970-01-01 UTC.
+    /// The time of the response in milliseconds since 1970-01-01 UTC.
     package var time: Int64 { facts.answeredAt / 1_000_000 }
     package var client: ClientAddress { facts.ends.client }
     package var isTCP: Bool { facts.isTCP }
-    /// Octets of the answer.
+    /// The response size in bytes.
     package var octets: Int { facts.answerLength }
 
-    /// What was asked; nil when the message has no question that can be read.
+    /// The question, or nil if it cannot be parsed.
     package var question: Question? {
         guard var reader = try? MessageReader(Array(query)) else { return nil }
         return try? reader.nextQuestion()
     }
     package var rcode: RCODE { RCODE(rawValue: UInt16(octet(3) & 15)) }
     package var isTruncated: Bool { octet(2) & 2 != 0 }
-    /// Records of the answer section.
+    /// The number of records in the answer section.
     package var answers: Int { Int(octet(6)) << 8 | Int(octet(7)) }
 
     private func octet(_ place: Int) -> UInt8 { place < answer.count ? answer[answer.startIndex + place] : 0 }

@@ -2,64 +2,62 @@ import CDatagram
 import Glibc
 import NIOCore
 
-/// A system call that failed, with what it was for.
+/// A failed system call and its errno.
 package struct SystemCallError: Error, CustomStringConvertible, Sendable {
     package let call: String
     package let code: Int32
 
     package var description: String { unsafe "\(call): \(String(cString: strerror(code)))" }
 
-    /// Whether the descriptor is no good, so that the call would fail for ever. All other errors pass: memory, an
-    /// interface or the network that is away for a while.
+    /// Whether the descriptor is unusable, so that retrying is pointless. Other errors, such as low memory or an
+    /// interface that is down, are transient.
     var isOfDescriptor: Bool { [EBADF, ENOTSOCK, EINVAL, EFAULT, EOPNOTSUPP].contains(code) }
 }
 
-/// A UDP socket of one thread, with its batch of buffers.
-///
-/// SAFETY: the invariants of this file: `batch` lives as long as this object; slot numbers passed to it are below
-/// `count`;
-/// receive buffers are followed by 64 readable octets. One thread uses an object at a time, but for `send` and `close`,
-/// which the kernel serialises.
+/// One thread's UDP socket and its batch buffers.
+/// SAFETY: `batch` lives as long as this object, slot indices passed to it are below `count`, and receive buffers are
+/// followed by 64 readable bytes. One thread uses an object at a time, except for `send` and `close`, which the kernel
+/// serialises.
 @safe
 final class DatagramSocket: DatagramTransport, @unchecked Sendable {
-    /// Datagrams taken and sent in one system call.
+    /// The maximum number of datagrams per system call.
     static let count = 64
-    /// Longest query taken; longer ones are cut by the kernel and dropped.
+    /// The maximum query size. Longer datagrams are truncated by the kernel and dropped.
     static let receiveSize = 4096
 
-    /// Octets of a buffer for an answer: 64 more than the longest answer at least.
+    /// The size of a send buffer, at least 64 bytes more than the longest response.
     let sendSize: Int
     let descriptor: Int32
     private let batch: OpaquePointer
-    /// Where it listens: an address, or all of them, and the port.
+    /// The local address, which may be a wildcard, and port.
     private let place: (address: ClientAddress, port: UInt16)
 
     /// Binds a socket that shares its port with the other threads' sockets.
     ///
-    /// - Parameter answerSize: octets of the longest answer.
+    /// - Parameter answerSize: The maximum response size in bytes.
     convenience init(binding address: SocketAddress, onlyIPv6: Bool, answerSize: Int) throws(SystemCallError) {
         try self.init(Self.bind(address, sharesPort: true, onlyIPv6: onlyIPv6), at: address, answerSize: answerSize)
     }
 
-    /// A socket that others hold, too, and that this one does not end: the kernel gives each datagram to one of those
-    /// who wait for it.
+    /// Duplicates an inherited socket, which stays open after this one is closed. The kernel delivers each datagram to
+    /// one of its readers.
     convenience init(sharing open: OpenSocket, answerSize: Int) throws(SystemCallError) {
         let descriptor = fcntl(open.descriptor, F_DUPFD_CLOEXEC, 0)
         guard descriptor >= 0 else { throw SystemCallError(call: "dup", code: errno) }
-        // Whoever waits does so in the kernel. All that share the socket share this, too.
+        // Workers need blocking reads. The flag is shared by every holder of the socket.
         let flags = fcntl(descriptor, F_GETFL)
         if flags & O_NONBLOCK != 0 { _ = fcntl(descriptor, F_SETFL, flags & ~O_NONBLOCK) }
         try self.init(descriptor, at: open.address, answerSize: answerSize)
     }
 
-    /// Takes the descriptor over.
+    /// Takes ownership of the descriptor.
     private init(_ descriptor: Int32, at address: SocketAddress, answerSize: Int) throws(SystemCallError) {
         sendSize = max(4096, answerSize) + 128
         self.descriptor = descriptor
         place = (ClientAddress(address), UInt16(truncatingIfNeeded: Self.port(of: descriptor)))
         let wildcard = address.isWildcard
         if wildcard {
-            // Replies must leave from the address that was asked, which only the packet information tells.
+            // Responses must come from the address that was queried, which only PKTINFO provides.
             let result = cdatagram_want_local_address(descriptor, address.family)
             if result < 0 {
                 Glibc.close(descriptor)
@@ -67,10 +65,10 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
             }
         }
         var buffer: Int32 = 4 << 20
-        // The default receive buffer loses bursts; a smaller one is no error.
+        // The default receive buffer drops bursts. Failing to enlarge it is not fatal.
         _ = unsafe setsockopt(descriptor, SOL_SOCKET, SO_RCVBUF, &buffer, socklen_t(MemoryLayout<Int32>.size))
         _ = unsafe setsockopt(descriptor, SOL_SOCKET, SO_SNDBUF, &buffer, socklen_t(MemoryLayout<Int32>.size))
-        // A thread looks at its stop flag so often.
+        // Wake up regularly so that the thread can check its stop flag.
         var timeout = timeval(tv_sec: 0, tv_usec: 200_000)
         _ = unsafe setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, socklen_t(MemoryLayout<timeval>.size))
         guard
@@ -88,9 +86,9 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         Glibc.close(descriptor)
     }
 
-    /// Binds and returns a UDP socket; not shared: fails when anybody has the port.
+    /// Binds and returns a UDP socket. Without `sharesPort`, it fails if the port is in use.
     ///
-    /// - Parameter onlyIPv6: for an IPv6 wildcard beside IPv4 sockets on the same port; else it takes IPv4 as well.
+    /// - Parameter onlyIPv6: Keeps an IPv6 wildcard from accepting IPv4, so that IPv4 sockets can use the same port.
     static func bind(
         _ address: SocketAddress, sharesPort: Bool, onlyIPv6: Bool
     ) throws(SystemCallError) -> Int32 {
@@ -130,19 +128,19 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
     static func close(_ descriptor: Int32) { Glibc.close(descriptor) }
 
-    // MARK: the batch
+    // MARK: Batches
 
-    /// Waits for datagrams. Their number; 0 when the wait timed out or was interrupted.
+    /// Waits for datagrams and returns their number, or 0 after a timeout or an interruption.
     func receive() throws(SystemCallError) -> Int {
         let result = unsafe cdatagram_receive(batch)
         if result >= 0 { return Int(result) }
         if result == -EAGAIN || result == -EINTR { return 0 }
-        // An ICMP error of an answer sent before: nothing is wrong with the socket.
+        // An ICMP error for an earlier response. The socket is still fine.
         if result == -ECONNREFUSED || result == -EHOSTUNREACH || result == -ENETUNREACH { return 0 }
         throw SystemCallError(call: "recvmmsg", code: -result)
     }
 
-    /// The octets of a received slot, followed by slack; length 0 for datagrams that were cut.
+    /// Returns the bytes in a receive slot, followed by padding. The length is 0 for a truncated datagram.
     @inline(__always)
     func received(_ slot: Int) -> (bytes: UnsafeRawPointer, length: Int) {
         var truncated: Int32 = 0
@@ -187,16 +185,16 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
         return ReturnPath(socket: self, peer: peer, peerLength: length, local: local, interface: interface)
     }
 
-    /// The way back to a client that waits: the socket it asked, its address, and the address it asked.
+    /// The return path for a deferred response: the socket, the client's address and the local address that it queried.
     struct ReturnPath: Sendable {
-        /// Nil when there is none just now: the answer is lost, as UDP may lose it.
+        /// Nil if no socket is currently available, in which case the response is dropped.
         let socket: DatagramSocket?
         let peer: sockaddr_storage
         let peerLength: socklen_t
         let local: sockaddr_storage
         let interface: UInt32
 
-        /// Sends from any thread. False when the kernel refused; UDP may lose datagrams.
+        /// Sends a response from any thread. Returns false if it was dropped.
         @discardableResult
         func send(_ bytes: [UInt8]) -> Bool {
             guard let socket else { return false }
@@ -211,9 +209,9 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
             }
         }
 
-        /// The client, and where it asked.
+        /// The client and server endpoints.
         var ends: MessageEnds {
-            // Only a socket for all addresses is told which of them was asked.
+            // Only wildcard sockets receive the destination address.
             let asked = ClientAddress(local)
             return MessageEnds(
                 client: ClientAddress(peer), clientPort: ClientAddress.port(peer),
@@ -225,10 +223,10 @@ final class DatagramSocket: DatagramTransport, @unchecked Sendable {
 
 /// An IP address for access lists; IPv4-mapped IPv6 counts as IPv4.
 package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
-    /// The address as a number, IPv4 in its mapped form (RFC 4291 section 2.5.5.2); 0 for none.
+    /// The address as a number, with IPv4 in mapped form (RFC 4291 section 2.5.5.2). 0 means no address.
     let bits: UInt128
 
-    /// Of 4 or 16 octets in network order; of another number none.
+    /// Creates an address from 4 or 16 bytes in network order. Any other length gives the empty address.
     package init(octets: [UInt8]) {
         let number = octets.reduce(into: UInt128(0)) { $0 = $0 << 8 | UInt128($1) }
         switch octets.count {
@@ -261,14 +259,14 @@ package struct ClientAddress: Hashable, Sendable, BitwiseCopyable {
             })
     }
 
-    /// The port beside an address.
+    /// Returns the port of a socket address.
     static func port(_ storage: sockaddr_storage) -> UInt16 {
         unsafe withUnsafeBytes(of: storage) { bytes in
             unsafe UInt16(bigEndian: bytes.loadUnaligned(fromByteOffset: 2, as: UInt16.self))
         }
     }
 
-    /// In network order: 4, or 16.
+    /// The 4 or 16 address bytes in network order.
     var octets: [UInt8] {
         stride(from: isIPv4 ? 24 : 120, through: 0, by: -8).map { UInt8(truncatingIfNeeded: bits >> UInt128($0)) }
     }
@@ -303,7 +301,7 @@ extension SocketAddress {
         return index == 0 ? nil : Int(index)
     }
 
-    /// Whether it stands for every address of the host.
+    /// Whether this is `0.0.0.0` or `::`.
     var isWildcard: Bool {
         let address = ClientAddress(self)
         return address.bits == 0 || address.isIPv4 && UInt32(truncatingIfNeeded: address.bits) == 0
@@ -314,15 +312,15 @@ extension SocketAddress {
 package struct ClientNetwork: Hashable, Sendable {
     private let address: ClientAddress
     private let isIPv4: Bool
-    /// The bits that count.
+    /// The network mask.
     private let mask: UInt128
 
-    /// Of an address (4 or 16 octets) and a prefix length in bits; nil when they do not fit.
+    /// Creates a network from a 4- or 16-byte address and a prefix length in bits. Returns nil if either is invalid.
     package init?(octets: [UInt8], prefixLength: Int) {
         guard octets.count == 4 || octets.count == 16, (0...octets.count * 8).contains(prefixLength) else { return nil }
         address = ClientAddress(octets: octets)
         isIPv4 = octets.count == 4
-        // A shift by all bits leaves 0.
+        // Shifting by the full width gives 0.
         mask = UInt128.max << UInt128(octets.count * 8 - prefixLength)
     }
 
@@ -337,7 +335,7 @@ package struct ClientNetwork: Hashable, Sendable {
         client.isIPv4 == isIPv4 && client.bits != 0 && (client.bits ^ address.bits) & mask == 0
     }
 
-    /// Whether it holds all of another one, also of one that begins with the address `::`.
+    /// Whether this network contains all of `other`, even if `other` starts at `::`.
     func contains(_ other: ClientNetwork) -> Bool {
         other.isIPv4 == isIPv4 && prefixLength <= other.prefixLength && (other.address.bits ^ address.bits) & mask == 0
     }

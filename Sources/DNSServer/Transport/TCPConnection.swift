@@ -2,21 +2,22 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// One TCP client: splits the stream into messages, answers whole reads with one write. On its event loop only.
+/// Handles one TCP client: splits the stream into messages and answers each read with one write. Confined to its event
+/// loop.
 ///
-/// Whoever has asked gets all its answers, also after it has closed its sending side, and however slowly it reads; then
-/// the connection is closed. It is cut only when for `TCPLimits.idle` no question was answered and no octet taken.
+/// A client receives all its responses before the connection closes, even if it half-closes or reads slowly. The
+/// connection is dropped only if no query is answered and no byte is sent for `TCPLimits.idle`.
 final class TCPConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// Whether more questions may come.
+    /// The state of the inbound stream.
     private enum Input {
         case open
         /// The client has closed its sending side.
         case closed
-        /// What came is no message, so that nothing behind it can be read. It is thrown away: the answers before it
-        /// would be lost in the reset that unread octets lead to.
+        /// An invalid frame made the stream unreadable. Further input is read and discarded, because unread data would
+        /// cause a reset that loses earlier responses.
         case broken
     }
 
@@ -27,18 +28,18 @@ final class TCPConnection: ChannelInboundHandler {
     private let limits: TCPLimits
     private let counters: TCPCounters
     private let ends: MessageEnds
-    /// What came and is not answered: part of a message, or what waits for the client to read its answers.
+    /// Unprocessed input: a partial message, or queries held back until the client reads its responses.
     private var pending = ByteBuffer()
     private var underWay = 0
     private var input = Input.open
     private var isReading = true
     private var isEnding = false
-    /// Whether the client has connected and has yet to ask.
+    /// Whether the client has connected but not yet sent a query.
     private var isSilent = false
     private var alarm: Scheduled<Void>?
-    /// When a question was answered last, or octets were seen to have been taken.
+    /// The last time a query was answered or the client was seen to read.
     private var lastProgress = NIODeadline.uptimeNanoseconds(0)
-    /// Octets that waited for the client at the last alarm.
+    /// The number of unsent bytes at the last idle check.
     private var unsent = 0
 
     init(
@@ -68,7 +69,7 @@ final class TCPConnection: ChannelInboundHandler {
         context.fireChannelInactive()
     }
 
-    /// The client has asked, or never will.
+    /// Stops counting the connection as silent, after its first query or when it closes.
     private func noteQuestion() {
         if isSilent { counters.silent.subtract(1, ordering: .relaxed) }
         isSilent = false
@@ -97,7 +98,7 @@ final class TCPConnection: ChannelInboundHandler {
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
-    /// Answers the complete messages that are there, as far as the client reads its answers.
+    /// Answers the buffered complete messages, subject to backpressure.
     private func process(_ context: ChannelHandlerContext) {
         if pending.readableBytes > 0, context.channel.isWritable, underWay < limits.deferred {
             let now = clock.monotonicMilliseconds()
@@ -108,7 +109,7 @@ final class TCPConnection: ChannelInboundHandler {
             engine.flush(to: totals)
             if done.octets > 0 {
                 var answers = context.channel.allocator.buffer(capacity: done.octets)
-                // SAFETY: the scratch holds the answers until the next call of the engine.
+                // SAFETY: the scratch buffer holds the responses until the engine is called again.
                 unsafe engine.withAnswer(done.octets) { octets in _ = unsafe answers.writeBytes(octets) }
                 context.writeAndFlush(wrapOutboundOut(answers), promise: nil)
                 if let start { engine.latency.add(start.duration(to: .now), answers: done.questions) }
@@ -122,13 +123,13 @@ final class TCPConnection: ChannelInboundHandler {
         closeWhenDone(context)
     }
 
-    /// Has the engine answer what is pending, and keeps what it leaves.
+    /// Passes the pending input to the engine and retains what it does not consume.
     private func answerPending(_ context: ChannelHandlerContext) -> StreamAnswers {
         var stream = ByteBuffer()
         swap(&stream, &pending)
         stream.reserveCapacity(minimumWritableBytes: 64)
         let readable = stream.readerIndex..<stream.writerIndex
-        // SAFETY: the 64 octets behind what is readable are there.
+        // SAFETY: 64 bytes were reserved after the readable range.
         let done = unsafe stream.withVeryUnsafeBytes { bytes in
             unsafe engine.answer(stream: UnsafeRawBufferPointer(rebasing: bytes[readable]), ends: ends) {
                 self.wait($0, for: $1, context)
@@ -145,7 +146,7 @@ final class TCPConnection: ChannelInboundHandler {
         return done
     }
 
-    /// Has others asked; false when no more questions may wait.
+    /// Defers a query. Returns false if the connection has reached its limit of deferred queries.
     private func wait(
         _ query: [UInt8], for deferral: AnswerEngine.Deferral, _ context: ChannelHandlerContext
     ) -> Bool {
@@ -161,7 +162,7 @@ final class TCPConnection: ChannelInboundHandler {
         return underWay < limits.deferred
     }
 
-    /// An answer that came later; empty when none is given.
+    /// Sends a deferred response. `bytes` is empty if there is none.
     private func deliver(_ bytes: [UInt8], _ context: ChannelHandlerContext) {
         underWay -= 1
         guard context.channel.isActive else { return }
@@ -175,8 +176,7 @@ final class TCPConnection: ChannelInboundHandler {
         process(context)
     }
 
-    /// Stops reading while answers or deferred questions pile up, so that a client that never reads holds little
-    /// memory.
+    /// Stops reading while responses or deferred queries pile up, so that a client that never reads uses little memory.
     private func steerReading(_ context: ChannelHandlerContext) {
         let wanted = context.channel.isWritable && underWay < limits.deferred
         guard wanted != isReading else { return }
@@ -186,21 +186,21 @@ final class TCPConnection: ChannelInboundHandler {
     }
 }
 
-// MARK: The end
+// MARK: Closing
 
 extension TCPConnection {
-    /// Closes the connection once no more questions come and all have their answers.
+    /// Closes the connection once the input has ended and all queries are answered.
     private func closeWhenDone(_ context: ChannelHandlerContext) {
         guard input != .open, !isEnding, underWay == 0, !hasWholeMessage else { return }
         isEnding = true
-        // A channel whose other side has closed is closed at once, with all that it has not sent. An empty write tells
-        // when everything before it has gone.
+        // Closing a half-closed channel discards unsent data. An empty write completes once everything before it has
+        // been sent.
         context.writeAndFlush(wrapOutboundOut(ByteBuffer())).assumeIsolated().whenSuccess {
             context.close(mode: self.input == .broken ? .output : .all, promise: nil)
         }
     }
 
-    /// Whether a message waits for the client to take what was written; a part of one never becomes whole.
+    /// Whether a complete message is still buffered because of backpressure. A partial one is ignored.
     private var hasWholeMessage: Bool {
         guard let length = pending.getInteger(at: pending.readerIndex, as: UInt16.self) else { return false }
         return pending.readableBytes >= 2 + Int(length)
@@ -212,11 +212,12 @@ extension TCPConnection {
         }
     }
 
-    /// The alarm is not moved with each question; it looks what has happened since it was set.
+    /// Checks for idleness. To avoid rescheduling on every query, the timer compares against `lastProgress` when it
+    /// fires.
     private func alarmRang(_ context: ChannelHandlerContext) {
         let now = context.eventLoop.now
         let waiting = (try? context.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
-        // While questions are forwarded it is not the client's turn.
+        // Time spent waiting for deferred queries does not count as idle.
         if underWay > 0 || waiting > 0 && waiting != unsent { lastProgress = now }
         unsent = waiting
         guard now >= lastProgress + limits.idle else { return setAlarm(context) }

@@ -7,31 +7,31 @@ import Synchronization
 
 /// Limits of DNS over TCP (RFC 7766 section 6).
 package struct TCPLimits: Sendable {
-    /// Connections at once; more are closed on accept.
+    /// The maximum number of open connections. Further ones are closed on accept.
     package var connections = 4096
-    /// A connection is closed when for so long it completed no query, however many octets dripped in, and took nothing
-    /// of what it was answered; a client that never reads may have it twice.
+    /// How long a connection may go without completing a query or reading a response. Partial queries don't reset it. A
+    /// client that never reads may get up to twice as long.
     package var idle: TimeAmount = .seconds(10)
-    /// Deferred questions a connection may have under way; more are not read yet.
+    /// The maximum number of deferred queries per connection. Reading pauses at the limit.
     package var deferred = 64
 
     package init() {}
 }
 
-/// Counters of the TCP side.
+/// The TCP connection counters.
 package final class TCPCounters: Sendable {
     let open = Atomic<Int>(0)
-    /// Of those open, the ones that have yet to ask.
+    /// Open connections that have not sent a query yet.
     let silent = Atomic<Int>(0)
     let accepted = Atomic<UInt64>(0)
     let refused = Atomic<UInt64>(0)
-    /// Closed since no question came.
+    /// Connections closed because they were idle.
     let timedOut = Atomic<UInt64>(0)
-    /// Closed since their clients did not read the answers.
+    /// Connections closed because the client stopped reading.
     let unread = Atomic<UInt64>(0)
 }
 
-/// DNS over TCP: listens, and answers all frames of one read with one write.
+/// The DNS over TCP listener.
 final class TCPServer: Sendable {
     let counters = TCPCounters()
     private let engines: [ObjectIdentifier: NIOLoopBound<EngineBox>]
@@ -40,10 +40,10 @@ final class TCPServer: Sendable {
     private let totals: EngineTotals
     private let clock: RegistryClock
     private let limits: TCPLimits
-    /// Of each event loop.
+    /// One liveness signal per event loop.
     let signsOfLife: [LifeSign]
 
-    /// `makeEngine` gives every event loop an engine of its own.
+    /// `makeEngine` is called once on each event loop.
     init(
         group: MultiThreadedEventLoopGroup, deferred: DeferredAnswers, totals: EngineTotals,
         clock: RegistryClock, limits: TCPLimits, makeEngine: @escaping @Sendable () throws -> EngineBox
@@ -64,7 +64,7 @@ final class TCPServer: Sendable {
         }
     }
 
-    /// - Parameter onlyIPv6: as for `DatagramSocket.bind`.
+    /// - Parameter onlyIPv6: See `DatagramSocket.bind`.
     func bind(_ address: SocketAddress, onlyIPv6: Bool) async throws -> any Channel {
         var bootstrap = bootstrap
         if case .v6 = address {
@@ -74,15 +74,15 @@ final class TCPServer: Sendable {
         return try await bootstrap.bind(to: address).get()
     }
 
-    /// Takes over a socket that listens already.
+    /// Adopts a socket that is already listening.
     func take(_ descriptor: Int32) async throws -> any Channel {
         let channel = try await bootstrap.withBoundSocket(descriptor).get()
-        // NIO has shortened the queue of those who wait, as they do between two runs of the server.
+        // NIO shortened the backlog, but clients queue there while the server restarts.
         _ = Glibc.listen(descriptor, 4096)
         return channel
     }
 
-    /// Returns when all who have connected have asked, or after a second: nobody else would answer them.
+    /// Waits up to a second for all accepted connections to send a query, because the next process cannot answer them.
     func hasHeardAll() async {
         let end = ContinuousClock.now + .seconds(1)
         while counters.silent.load(ordering: .relaxed) > 0, ContinuousClock.now < end {

@@ -1,26 +1,25 @@
 import Synchronization
 
-/// Questions and answers on their way from the thread that has them to the one that writes them down.
-///
-/// SAFETY: the invariants of this file: one thread notes at a time, and one takes at a time. `written` and `taken` only
-/// grow, and never are more than `capacity` apart. The octets between them are the reader's, all others the writer's;
-/// each hands its octets over by a releasing store, which the other one loads acquiring. Records are read back with the
-/// lengths that were written with them.
+/// A ring buffer that carries queries and responses from a DNS thread to the logging thread.
+/// SAFETY: there is one writer and one reader at a time. `written` and `taken` only grow and are never more than
+/// `capacity` apart. The bytes between them belong to the reader and all others to the writer. Each side hands bytes
+/// over with a releasing store that the other loads with acquire ordering. Records are read with the lengths stored in
+/// their header.
 @safe
 final class TapRing: @unchecked Sendable {
-    /// What stands before the octets of a record.
+    /// The header that precedes each record's bytes.
     private struct Head: BitwiseCopyable {
         var facts: QuestionFacts
         var query: Int
         var answer: Int
     }
 
-    /// Of what a tap keeps that wants no whole messages: an answer's header, and the longest question, behind a name
-    /// its type and class.
+    /// The size of a DNS header. Unless `isWhole`, only this much of a response is stored, and `questionEnd` bytes of a
+    /// query.
     static let headerOctets = 12
     static let questionEnd = headerOctets + TreeName.octetsMax + 4
 
-    /// Whether it takes whole messages, of the forwarder too.
+    /// Whether the ring stores complete messages, including upstream ones.
     let isWhole: Bool
     private let sample: QuestionSample?
     private let capacity: Int
@@ -38,14 +37,14 @@ final class TapRing: @unchecked Sendable {
 
     deinit { unsafe block.free() }
 
-    // MARK: The writer
+    // MARK: Writing
 
-    /// Whether a question that is answered at `now` may be wanted, for who asks before it gathers what is to be noted.
+    /// Whether a query answered at `now` may be sampled. Check this before gathering its metadata.
     func isDue(now: Int64) -> Bool { sample?.isDue(now: now) ?? true }
 
-    /// Takes a question with its answer, which is empty when none was given. Waits for nothing.
+    /// Appends a query and its response, which is empty if there was none. Never blocks.
     ///
-    /// - Parameter now: monotonic milliseconds, for samples.
+    /// - Parameter now: The time in monotonic milliseconds, for sampling.
     func note(
         _ facts: QuestionFacts, _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, now: Int64
     ) {
@@ -69,14 +68,14 @@ final class TapRing: @unchecked Sendable {
         written.store(start &+ size, ordering: .releasing)
     }
 
-    /// The same of messages that are arrays.
+    /// Appends a query and its response, given as arrays.
     func note(_ facts: QuestionFacts, _ query: [UInt8], _ answer: [UInt8], now: Int64) {
         unsafe query.withUnsafeBytes { query in
             unsafe answer.withUnsafeBytes { answer in unsafe note(facts, query, answer, now: now) }
         }
     }
 
-    /// Copies the first octets to a place that goes on behind the end at the beginning.
+    /// Copies `count` bytes into the ring at `place`, wrapping around at the end.
     private func copy(_ octets: UnsafeRawBufferPointer, _ count: Int, at place: Int) {
         guard count > 0, let source = octets.baseAddress else { return }
         let offset = place % capacity
@@ -87,9 +86,9 @@ final class TapRing: @unchecked Sendable {
         }
     }
 
-    // MARK: The reader
+    // MARK: Reading
 
-    /// Hands over what has come since the last call.
+    /// Passes the entries added since the last call to `body`.
     func take(_ body: (TappedQuestion) -> Void) {
         let start = taken.load(ordering: .relaxed)
         let end = written.load(ordering: .acquiring)
@@ -101,7 +100,7 @@ final class TapRing: @unchecked Sendable {
         read(octets, body)
     }
 
-    /// Questions that found no room, since the start.
+    /// The total number of queries dropped because the ring was full.
     var leftOut: Int { missed.load(ordering: .relaxed) }
 
     private func read(_ octets: [UInt8], _ body: (TappedQuestion) -> Void) {

@@ -4,28 +4,26 @@ import Logging
 import RegistryStore
 import Synchronization
 
-/// One thread with one socket: batches of datagrams in, batches of answers out.
+/// A thread that receives batches of queries on one socket and sends batches of responses.
 ///
-/// It goes on whatever its socket says: after an error that passes with the same one, else with another. While it has
-/// none the kernel gives its share of the questions to the sockets of the other threads.
-///
-/// SAFETY: the invariants of this file: `run` is the only user of the engine and of the socket's batch; the object
-/// outlives
-/// its thread, which holds a strong reference until it ends.
+/// The thread survives all socket errors. It retries after a transient error and otherwise binds a new socket. While it
+/// has none, the kernel sends its share of the queries to the other threads.
+/// SAFETY: `run` is the only user of the engine and of the socket's batch. The object outlives its thread, which holds
+/// a strong reference until it exits.
 @safe
 final class UDPWorker: @unchecked Sendable {
-    /// Gives a socket on the thread's address.
+    /// Binds a socket to the worker's address.
     typealias Binding = @Sendable () throws(SystemCallError) -> any DatagramTransport
 
-    /// In microseconds: before a system call that failed is made again. What comes waits in the socket.
+    /// The delay in microseconds before a failed system call is retried. Queries queue up in the socket meanwhile.
     private static let pauseBeforeRetry: UInt32 = 10_000
-    /// So often in a row, then the socket is given up.
+    /// The number of consecutive failures after which the socket is replaced.
     private static let failuresMax = 20
-    /// In microseconds: before another socket is bound.
+    /// The delay in microseconds before a new socket is bound.
     private static let pauseBeforeBinding: UInt32 = 500_000
     private static let millisecondsBetweenLines: Int64 = 10_000
 
-    /// Where it answers, for operators.
+    /// The listening address, as shown to operators.
     let address: String
     private let bind: Binding
     private let first: Mutex<(any DatagramTransport)?>
@@ -37,18 +35,18 @@ final class UDPWorker: @unchecked Sendable {
     private let stopping = Atomic<Bool>(false)
     private let started = Atomic<Bool>(false)
     private let finished = Atomic<Bool>(false)
-    /// How often the thread has come back from its wait: five times a second when nobody asks.
+    /// The number of loop iterations. An idle thread completes five per second.
     private let rounds = Atomic<UInt64>(0)
     private let failures = Atomic<UInt64>(0)
     private let joined = Atomic<UInt64>(0)
     private let parted = Atomic<UInt64>(0)
-    /// Why the thread has no socket; nil while it has one.
+    /// The error that cost the thread its socket, or nil while it has one.
     private let loss: Mutex<SystemCallError?> = Mutex(nil)
-    /// When the log was told last; the thread's own.
+    /// When an error was last logged. Used only by the worker thread.
     private var toldAt: Int64?
     private var precedence = Precedence()
 
-    /// Binds the first socket, so that an address that cannot be had is known before the start.
+    /// Binds the first socket immediately, so that an unavailable address fails at startup.
     init(
         address: String, bind: @escaping Binding, engine: EngineBox, deferred: DeferredAnswers, totals: EngineTotals,
         clock: RegistryClock, logger: Logger
@@ -63,26 +61,27 @@ final class UDPWorker: @unchecked Sendable {
         self.logger = logger
     }
 
-    /// Goes on as long as the thread does; nil before its start and after its end.
+    /// A counter that increases while the thread runs. Nil before it starts and after it exits.
     var signOfLife: UInt64? {
         guard started.load(ordering: .relaxed), !finished.load(ordering: .relaxed) else { return nil }
         return rounds.load(ordering: .relaxed)
     }
 
-    /// Why the thread answers nobody for now; nil while it has a socket that works.
+    /// The reason the thread has no working socket, or nil if it has one.
     var lostSocket: SystemCallError? { loss.withLock { $0 } }
 
-    /// System calls that failed.
+    /// The number of failed system calls.
     var failureCount: UInt64 { failures.load(ordering: .relaxed) }
 
-    /// Answers that left together with others, and how often such a message would not leave as one.
+    /// The number of responses sent as segments of one message. `partedCount` counts such messages that the kernel
+    /// rejected.
     var joinedCount: UInt64 { joined.load(ordering: .relaxed) }
     var partedCount: UInt64 { parted.load(ordering: .relaxed) }
 
-    /// Tells the thread to end after its current wait, at most 200 ms.
+    /// Signals the thread to exit after its current wait, which takes at most 200 ms.
     func stop() { stopping.store(true, ordering: .releasing) }
 
-    /// Returns when the thread has answered what it had taken, and has ended.
+    /// Waits until the thread has answered its last batch and exited.
     func ended() async {
         while started.load(ordering: .acquiring), !finished.load(ordering: .acquiring) {
             guard (try? await Task.sleep(for: .milliseconds(5))) != nil else { return }
@@ -112,7 +111,7 @@ final class UDPWorker: @unchecked Sendable {
         finished.store(true, ordering: .releasing)
     }
 
-    /// Answers until the thread is to stop, or until the socket is of no use any more; then gives the reason.
+    /// Serves until the thread is stopped (returning nil) or the socket becomes unusable (returning the error).
     func answer(from socket: some DatagramTransport) -> SystemCallError? {
         var isProven = false
         var failuresInRow = 0
@@ -129,7 +128,7 @@ final class UDPWorker: @unchecked Sendable {
             } catch {
                 failures.add(1, ordering: .relaxed)
                 failuresInRow += 1
-                // While a socket fails, the questions that the kernel gives it wait for nothing.
+                // Don't retry for long, because queries that the kernel routes to a failing socket go unanswered.
                 if error.isOfDescriptor || !isProven || failuresInRow >= Self.failuresMax { return error }
                 tell("DNS socket error; retrying", error)
                 usleep(Self.pauseBeforeRetry)
@@ -138,8 +137,8 @@ final class UDPWorker: @unchecked Sendable {
         return nil
     }
 
-    /// Binds another socket, after a pause, without which one that fails at once would keep its thread busy; then as
-    /// `answer`. Nobody holds the old one any more, but for answers that are still to leave by it: it is closed.
+    /// Binds a new socket and serves from it. The delay prevents a busy loop if it fails immediately. The old socket
+    /// closes once no deferred response refers to it.
     private func answerFromAnother(after error: SystemCallError) -> SystemCallError? {
         loss.withLock { $0 = error }
         tell("DNS socket failed; binding a new one", error)
@@ -155,7 +154,7 @@ final class UDPWorker: @unchecked Sendable {
 
     private func showLife() { rounds.store(rounds.load(ordering: .relaxed) &+ 1, ordering: .relaxed) }
 
-    /// Logs what may happen a hundred times a second.
+    /// Logs an error, rate-limited because it may occur a hundred times a second.
     private func tell(_ what: String, _ error: SystemCallError) {
         let now = clock.monotonicMilliseconds()
         if let toldAt, now - toldAt < Self.millisecondsBetweenLines { return }
@@ -208,7 +207,7 @@ final class UDPWorker: @unchecked Sendable {
         engine.flush(to: totals)
     }
 
-    /// Apart, so that the loop above stays short.
+    /// Not inlined, to keep the serving loop small.
     @inline(never)
     private func note(
         _ query: UnsafeRawBufferPointer, _ answer: UnsafeRawBufferPointer, _ ends: MessageEnds, _ askedAt: Int64,
@@ -225,7 +224,7 @@ private func udpWorkerMain(_ context: UnsafeMutableRawPointer?) -> UnsafeMutable
     let worker = unsafe Unmanaged<UDPWorker>.fromOpaque(context).takeRetainedValue()
     // SAFETY: the callee reads the string before it returns.
     unsafe cdatagram_name_thread("dns-udp")
-    // Questions wait for microseconds, and writes for milliseconds, where both share a CPU.
+    // Request short time slices: queries are more latency-sensitive than the writes that share the CPU.
     cdatagram_take_short_turns()
     worker.run()
     return nil

@@ -3,14 +3,13 @@ import Glibc
 import NIOCore
 import Synchronization
 
-/// A network interface whose DNS questions come past the kernel's IP and UDP, to sockets of AF_XDP: one for each of its
-/// receive queues. All else that arrives there takes its ordinary way, as do the questions of a queue without a socket.
-///
-/// SAFETY: the invariant of this file: `program` holds open descriptors, and is used under the lock alone.
+/// A network interface whose DNS queries bypass the kernel's network stack through one AF_XDP socket per receive queue.
+/// All other traffic takes the normal path, as do queries on a queue without a socket.
+/// SAFETY: `program` holds open descriptors and is used only under the lock.
 @safe
 final class XDPInterface: Sendable {
     private struct State {
-        /// Nil after `detach`, and while the interface is away.
+        /// Nil after `detach`, and while the interface does not exist.
         var program: cxdp_program?
         var index: UInt32 = 0
         var places: Set<AskedPlace> = []
@@ -18,14 +17,14 @@ final class XDPInterface: Sendable {
     }
 
     let name: String
-    /// The same for operators, who see it beside addresses.
+    /// The name shown to operators in lists of addresses.
     var place: String { "\(name) (AF_XDP)" }
     private let ordinary: OrdinarySockets
     private let state = Mutex(State())
     private let taken = Atomic<UInt64>(0)
     private let lost = Atomic<UInt64>(0)
 
-    /// Puts the program there, for all places where the ordinary sockets are asked.
+    /// Attaches the XDP program for all endpoints that the ordinary sockets listen on.
     init(name: String, ordinary: OrdinarySockets) throws(SystemCallError) {
         self.name = name
         self.ordinary = ordinary
@@ -35,7 +34,7 @@ final class XDPInterface: Sendable {
 
     deinit { detach() }
 
-    /// Leaves the interface as it was. Without this the end of the process does so.
+    /// Detaches the XDP program. The kernel also does this when the process exits.
     func detach() {
         state.withLock { state in
             if var program = state.program { unsafe cxdp_detach(&program) }
@@ -44,25 +43,25 @@ final class XDPInterface: Sendable {
         }
     }
 
-    /// Threads that can be of use.
+    /// The number of receive queues, which limits the number of useful threads.
     var queueCount: Int { state.withLock { Int($0.program?.queues ?? 0) } }
 
-    /// Whether it has any place to be asked at.
+    /// Whether any DNS endpoint may be reachable through this interface.
     var isAsked: Bool { ordinary.hasWildcard || !state.withLock { $0.places.isEmpty } }
 
-    /// For operators.
+    /// The XDP mode, as shown to operators.
     var mode: String {
         let (isNative, isZeroCopy) = state.withLock { (($0.program?.is_native ?? 0) != 0, $0.isZeroCopy) }
         return "\(isNative ? "native" : "generic") mode, \(isZeroCopy ? "zero-copy" : "copying")"
     }
 
-    /// Questions that came this way, and packets lost on it.
+    /// The number of queries received and packets lost.
     var counts: (taken: UInt64, lost: UInt64) { (taken.load(ordering: .relaxed), lost.load(ordering: .relaxed)) }
 
     func count(taken count: Int) { taken.add(UInt64(truncatingIfNeeded: count), ordering: .relaxed) }
     func count(lost count: UInt64) { lost.add(count, ordering: .relaxed) }
 
-    /// Opens the socket of a queue. Where the interface has been made anew, the program is put there again.
+    /// Opens the socket of a queue. Reattaches the program if the interface has been recreated.
     func open(queue: UInt32) throws(SystemCallError) -> XDPSocket {
         let socket = try state.withLock { state throws(SystemCallError) -> XDPSocket in
             if unsafe if_nametoindex(name) != state.index || state.program == nil { try Self.attach(name, &state) }
@@ -89,7 +88,8 @@ final class XDPInterface: Sendable {
         state.program = program
     }
 
-    /// Follows the interface's addresses, once a second. Until then questions to a new one take the ordinary way.
+    /// Updates the program with the interface's current addresses. Called once a second; until then, queries to a new
+    /// address take the normal path.
     func refresh() {
         var own: [ClientAddress] = []
         if ordinary.hasWildcard {
@@ -107,7 +107,7 @@ final class XDPInterface: Sendable {
                     unsafe cxdp_ask(
                         &program, bytes.baseAddress?.assumingMemoryBound(to: UInt8.self), place.port, isWanted ? 1 : 0)
                 }
-                // What fails is tried again with the next change; until then it takes the ordinary way.
+                // A failed update is retried on the next refresh. Until then, the endpoint takes the normal path.
                 if result == 0, isWanted { state.places.insert(place) } else { state.places.remove(place) }
             }
         }

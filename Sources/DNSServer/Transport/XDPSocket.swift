@@ -2,17 +2,16 @@ import CDatagram
 import CXDP
 import Glibc
 
-/// The questions of one receive queue of an interface, in memory that the kernel shares (AF_XDP).
+/// An AF_XDP socket for one receive queue, with frames in memory shared with the kernel.
 ///
-/// Answers are written into frames with all their headers, and leave by the queue that the question came from. Those
-/// that come later leave by an ordinary socket, which knows the way to everybody and cuts what is long into fragments.
-///
-/// SAFETY: the invariants of this file: `socket` lives as long as this object; slot numbers passed to it are below the
-/// number that `receive` gave last; CXDP has compared all lengths of a received slot with what arrived, and leaves 64
-/// readable octets behind it. One thread uses an object at a time.
+/// Responses are written with all their packet headers and sent on the queue that received the query. Deferred
+/// responses use an ordinary socket, which can route and fragment them.
+/// SAFETY: `socket` lives as long as this object, and slot indices passed to it are below the count that `receive` last
+/// returned. CXDP has validated all lengths in a receive slot and leaves 64 readable bytes after it. One thread uses an
+/// object at a time.
 @safe
 final class XDPSocket: DatagramTransport, @unchecked Sendable {
-    /// Answers leave whole and are not to be cut on their way, so they have what arrives everywhere at most.
+    /// Responses cannot be fragmented, so they are limited to the size that is safe on any path.
     static let sizes = UDPSizes()
 
     let sendSize = Int(CXDP_SEND_SIZE)
@@ -23,7 +22,7 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
     private var batches = 0
     private var lost: UInt64 = 0
 
-    /// Takes the socket over.
+    /// Takes ownership of the socket.
     init(_ socket: OpaquePointer, of interface: XDPInterface, _ index: UInt32, _ ordinary: OrdinarySockets) {
         unsafe self.socket = socket
         self.interface = interface
@@ -38,7 +37,7 @@ final class XDPSocket: DatagramTransport, @unchecked Sendable {
 
     var isZeroCopy: Bool { unsafe cxdp_is_zero_copy(socket) != 0 }
 
-    /// Asks the kernel, which counts since the socket was opened.
+    /// Adds new losses from the kernel's counter, which is cumulative since the socket was opened.
     private func countLosses() {
         let now = unsafe cxdp_lost(socket)
         interface.count(lost: now &- lost)

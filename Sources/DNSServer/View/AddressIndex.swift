@@ -1,11 +1,11 @@
 import RegistryStore
 
-/// Registrations by their address. IPv4 addresses have a table of their own, in which one takes a third of the room.
+/// An index of registrations by address. IPv4 addresses have a compact table that needs a third of the space.
 struct AddressIndex {
     private var ipv4: IPv4Table
     private var others: [ServiceHost: Leaf] = [:]
 
-    /// - Parameter capacity: how many addresses are to come.
+    /// - Parameter capacity: The expected number of addresses.
     init(capacity: Int = 0) { ipv4 = IPv4Table(capacity: capacity) }
 
     var isEmpty: Bool { ipv4.count == 0 && others.isEmpty }
@@ -31,7 +31,7 @@ struct AddressIndex {
             }
     }
 
-    /// Changes what is registered with an address.
+    /// Modifies the registrations of an address.
     mutating func change(_ address: ServiceHost, _ body: (inout Leaf) -> Void) {
         if case .ipv4(let number) = address { return ipv4.change(number, body) }
         body(&others[address, default: .none])
@@ -39,16 +39,15 @@ struct AddressIndex {
     }
 }
 
-/// Open addressing with linear probing, at most four places in five taken, 12 octets each.
+/// A hash table with open addressing and linear probing. Slots take 12 bytes, and the load factor is at most 80%.
 ///
-/// An address is between the place that its hash names and the next empty one; so when one goes, those behind it close
-/// up.
+/// An address lies between its home slot and the next empty one, so removal shifts later entries back.
 struct IPv4Table {
     private var addresses: [UInt32]
-    /// None: the place is empty.
+    /// `Leaf.none` marks an empty slot.
     private var leaves: [Leaf]
     private(set) var count = 0
-    /// Who registers must not know which addresses meet.
+    /// Random, so that clients cannot provoke collisions.
     private let factor = UInt64.random(in: .min ... .max) | 1
 
     init(capacity: Int) {
@@ -80,7 +79,7 @@ struct IPv4Table {
 
     private func after(_ place: Int) -> Int { place + 1 == leaves.count ? 0 : place + 1 }
 
-    /// Where an address is, or would be.
+    /// Returns the slot that holds `address`, or the empty slot where it belongs.
     private func place(of address: UInt32) -> Int {
         var place = firstPlace(of: address)
         while !leaves[place].isEmpty, addresses[place] != address { place = after(place) }
@@ -97,7 +96,7 @@ struct IPv4Table {
         var (hole, place) = (start, after(start))
         while !leaves[place].isEmpty {
             let first = firstPlace(of: addresses[place])
-            // Whether the way from there to the place leads past the hole.
+            // Move the entry if its probe sequence passes through the hole.
             if hole < place ? first <= hole || first > place : first <= hole && first > place {
                 leaves.swapAt(hole, place)
                 addresses[hole] = addresses[place]

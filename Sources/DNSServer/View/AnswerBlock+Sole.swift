@@ -19,7 +19,7 @@ extension AnswerBlock {
     static let soleSize = 40
     /// The size of an SRV record without its target.
     static let serviceSize = 18
-    // As numbers, since constants of other modules cost a call each time.
+    // These are literals because each access to another module's constant costs a call.
     /// The block is stored under type OPT, which no query can have.
     private static var soleType: UInt16 { 41 }
     static var addressType: UInt16 { 1 }
@@ -49,9 +49,9 @@ extension AnswerBlock {
             || kept == Self.soleType && (type.rawValue == Self.addressType || type.rawValue == Self.serviceType)
     }
 
-    // Of a sole registration alone.
+    // The following accessors apply only to a `SoleRegistration` block.
 
-    /// The length of an SRV record's data and what stands there before the target, as on the wire.
+    /// The SRV record's RDLENGTH, priority, weight and port in wire format.
     @inline(__always) var serviceData: UInt64 { unsafe block.load(SoleOffset.dataLength, as: UInt64.self) }
     @inline(__always) var soleAddress: UInt32 { unsafe block.load(SoleOffset.address, as: UInt32.self) }
     @inline(__always) var soleTTL: UInt32 { unsafe block.load(SoleOffset.ttl, as: UInt32.self) }

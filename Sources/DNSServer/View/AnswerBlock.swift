@@ -63,18 +63,18 @@ struct AnswerBlock {
         static let partial: UInt16 = 32
         static let turnsAdditionals: UInt16 = 64
         static let showsFew: UInt16 = 128
-        /// The records have leases of their own.
+        /// Each record has its own lease slot.
         static let ownLeases: UInt16 = 256
-        /// There is more to look at than the fields that every block has.
+        /// The block has an extension (`ExtensionOffset`).
         static let extended: UInt16 = 512
-        /// Its TTLs count down.
+        /// The response is from the forward cache, and its TTLs count down.
         static let kept: UInt16 = 2048
         /// Only the TTLs differ between responses, and the body has at least 16 bytes.
         static let plain: UInt16 = 1024
-        /// It has no records: they are written from a `SoleRegistration`.
+        /// The block stores a `SoleRegistration` instead of records.
         static let sole: UInt16 = 4096
     }
-    /// As Consul's `udp_answer_limit`.
+    /// The answer limit for UDP clients without EDNS, like Consul's `udp_answer_limit`.
     static let fewAnswers = 3
     private static let recordSize = 4
     private static let slotSize = 4
@@ -152,7 +152,7 @@ struct AnswerBlock {
         {
             flags |= Flag.ownLeases
         }
-        // What is valid for a while only is looked at before it is written.
+        // Expiry and stamps are checked before writing, so they don't prevent the plain path.
         let others = flags & ~(Flag.extended | Flag.stamped)
         if others == 0, answer.body.count >= 16 || !answer.addresses.isEmpty { flags |= Flag.plain }
         if answer.authoritative { flags |= Flag.authoritative }
@@ -198,14 +198,14 @@ struct AnswerBlock {
     @inline(__always) var authorityCount: Int { unsafe Int(block.load(Offset.authorityCount, as: UInt16.self)) }
     @inline(__always) var additionalCount: Int { unsafe Int(block.load(Offset.additionalCount, as: UInt16.self)) }
     @inline(__always) var bodyOffset: Int { unsafe Int(block.load(Offset.bodyStart, as: UInt16.self)) }
-    /// Slot of the lease of all records, unless they have leases of their own.
+    /// The lease slot shared by all records, unless `Flag.ownLeases` is set.
     @inline(__always) var deadlineSlot: UInt32 { unsafe block.load(Offset.deadlineSlot, as: UInt32.self) }
 
     @inline(__always) private func more<T: BitwiseCopyable>(_ offset: Int, as type: T.Type) -> T? {
         unsafe flags & Flag.extended == 0 ? nil : block.load(bodyOffset &- Self.extensionSize &+ offset, as: type)
     }
     @inline(__always) var viewStamp: UInt64 { more(ExtensionOffset.stamp, as: UInt64.self) ?? 0 }
-    /// Since when its TTLs count down; nil: they do not.
+    /// When a forwarded response was cached, or nil if the TTLs don't count down.
     @inline(__always) var keptSince: Int64? {
         flags & Flag.kept == 0 ? nil : more(ExtensionOffset.stamp, as: Int64.self)
     }
@@ -229,10 +229,10 @@ struct AnswerBlock {
     @inline(__always) func end(_ record: Int) -> Int {
         unsafe Int(block.load(entry(record) &+ RecordOffset.end, as: UInt16.self))
     }
-    /// Where a record begins, or behind the last one.
+    /// Returns the body offset of a record. For `recordCount`, returns the end of the last record.
     @inline(__always) func start(_ record: Int) -> Int { record > 0 ? end(record &- 1) : 0 }
     @inline(__always) func deadlineSlot(_ record: Int) -> UInt32 { slot(record, in: slots) }
-    /// Where the slots of the records begin, and how far they are from each other.
+    /// The offset and stride of the records' lease slots.
     @inline(__always) var slots: (start: Int, step: Int) {
         guard flags & Flag.ownLeases != 0 else { return (Offset.deadlineSlot, 0) }
         return (Offset.records &+ Self.recordSize &* recordCount, Self.slotSize)
@@ -240,12 +240,12 @@ struct AnswerBlock {
     @inline(__always) func slot(_ record: Int, in slots: (start: Int, step: Int)) -> UInt32 {
         unsafe block.load(slots.start &+ slots.step &* record, as: UInt32.self)
     }
-    /// Seconds that a record may be cached, but for its lease.
+    /// Returns a record's TTL in seconds, before it is capped by the lease.
     @inline(__always) func ttl(_ record: Int) -> UInt32 {
         unsafe UInt32(bigEndian: block.load(bodyOffset &+ ttlOffset(record), as: UInt32.self))
     }
 
-    /// Whether the answer may still be given: not older than the view's change it depends on, nor than its sample.
+    /// Whether the response is still valid: it has not expired and, if stamped, the view has not changed.
     @inline(__always)
     func isCurrent(changes: @autoclosure () -> UInt64, now: Int64) -> Bool {
         let flags = flags

@@ -1,23 +1,23 @@
 import Synchronization
 
-/// Counts the memory of the answers that are kept at names, which has a bound: `ViewTree.makeRoom` keeps to it.
+/// Tracks the memory used by cached responses. `ViewTree.makeRoom` enforces the limit.
 ///
-/// Atomic, since the answers of a zone that is served no more are freed by whoever used it last.
+/// The counters are atomic because the responses of a removed zone are freed by whichever thread releases it last.
 final class AnswerMemory: Sendable {
-    /// Room for the names of a million registrations, which take 46 MiB, and for some larger answers.
+    /// The default limit. It fits the responses for a million registrations (46 MiB) and some larger ones.
     static let usual = 52 << 20
 
-    /// Octets at most.
+    /// The limit in bytes.
     let most: Int
     private let kept = Atomic<Int>(0)
     private let dropped = Atomic<Int>(0)
 
     init(most: Int = usual) { self.most = most }
 
-    /// Octets that published answers take, with malloc's own.
+    /// The bytes used by published responses, including malloc overhead.
     var octets: Int { kept.load(ordering: .relaxed) }
 
-    /// Answers that went for others.
+    /// The number of evicted responses.
     var droppedCount: Int { dropped.load(ordering: .relaxed) }
 
     func hasRoom(for answer: AnswerBlock) -> Bool { octets + answer.octets <= most }
@@ -27,22 +27,22 @@ final class AnswerMemory: Sendable {
     func note(dropped count: Int) { dropped.add(count, ordering: .relaxed) }
 }
 
-/// Where answers are looked for that go for others. It moves round all names that have answers: those of registrations,
-/// then those of the zones' files.
+/// The clock hand for evicting cached responses. It cycles through the registered names and then the names of each zone
+/// file.
 struct AnswerHand {
     fileprivate var place: ViewTree.Index = 0
     fileprivate var zone = 0
-    /// What the zone's names are known by: of others with its number it begins at the first.
+    /// The stamp of the zone being scanned. If the zone is replaced, the scan restarts at its first name.
     fileprivate var stamp: UInt32 = 0
     fileprivate var offset = 0
 }
 
 extension ViewTree {
-    /// Names that are looked at for one answer.
+    /// The maximum number of names scanned to make room for one response.
     static let namesForRoom = 1_024
 
-    /// Drops answers of other names until there is room for one more. False when the next names have too few of them:
-    /// then it is not kept, and the next answer looks on from there.
+    /// Evicts other responses until `answer` fits. Returns false if the scan limit is reached first; the response is
+    /// then not cached, and the next call continues the scan.
     mutating func makeRoom(for answer: AnswerBlock, _ zones: ZoneTable) -> Bool {
         var left = Self.namesForRoom
         while !retired.answers.hasRoom(for: answer) {
@@ -53,7 +53,7 @@ extension ViewTree {
         return true
     }
 
-    /// Drops what the hand is at, and moves it on.
+    /// Evicts the responses at the hand and advances it.
     private mutating func dropNext(_ zones: ZoneTable) {
         if hand.place < placeCount {
             if let name = self[hand.place].published { drop(name) }

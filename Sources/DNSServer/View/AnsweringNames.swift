@@ -1,7 +1,7 @@
 import DNSWire
 package import RegistryStore
 
-/// Under which names the DNS answers, for those who show what is registered.
+/// Reports the DNS names under which registrations are served, for display.
 package struct AnsweringNames: Sendable {
     private let view: DNSView
 
@@ -12,11 +12,11 @@ package struct AnsweringNames: Sendable {
         view.read { $0.names.domains.number(of: namespace) != nil }
     }
 
-    /// With an entry as it is now: by each way that leads to it the name of all who share it, then its own. Empty when
-    /// the DNS does not answer with it. Texts without a dot at their end.
+    /// Returns the names that currently resolve to an entry, without trailing dots. For each path to the entry, the
+    /// shared name precedes its own. Empty if the entry is not served.
     package func of(_ entry: Entry) -> [String] { text(view.read { $0.answeringNames(of: entry) }) }
 
-    /// With all instances of a service; empty when its namespace is not in the DNS.
+    /// Returns the names that resolve to all instances of a service. Empty if its namespace has no domain.
     package func of(service: String, in namespace: Namespace = .default) -> [String] {
         text(view.read { $0.answeringNames(ofService: service, in: namespace) })
     }
@@ -34,7 +34,7 @@ extension ViewState {
             if let above = TreeName.parent(of: name), !names.domains.isDomain(above) {
                 add(above, for: names.role(of: entry, at: name), to: &found)
             }
-            // Who wrote a key asks for it by its own name.
+            // Clients that wrote a key query it by its literal name.
             if entry.storedValue != nil, tree.made.isAskable(name) { add(asked: name, to: &found) }
             add(name, to: &found)
         }

@@ -1,33 +1,31 @@
 import DNSWire
 
-/// Answers to questions for names that nothing has and that are made when asked: `_web._tcp.skydns.local`,
-/// `web.service.consul`, `*.*.skydns.local`. Readers find them as they find other answers. Each holds until anything
-/// changes that the DNS can see.
+/// The response cache for synthesized names such as `_web._tcp.skydns.local`, `web.service.consul` and
+/// `*.*.skydns.local`. Readers use it lock-free. An entry is valid until the next change that is visible in the DNS.
 ///
-/// There are far more such names than anybody needs, so these have a bound of their own. At the bound all go, and those
-/// that are asked for come back.
+/// Clients can invent any number of such names, so the cache has its own limits and is cleared when it reaches them.
 final class AskedNames: Sendable {
     private static let namesMax = 1_024
-    /// The part of all answers' memory that these may take: one in so many octets.
+    /// This cache may use `1 / share` of the memory for all responses.
     private static let share = 8
 
-    /// Of the names that have answers here. Its hashes are those of the view's own table.
+    /// The names that have cached responses. It uses the same hashes as the view's table.
     let table: NameTable
 
-    /// - Parameter seed: the other table's.
+    /// - Parameter seed: The seed of the view's table.
     init(seed: UInt64, answers: AnswerMemory) { table = NameTable(seed: seed, answers: answers) }
 
     deinit { table.freeNames() }
 
-    /// What they take; the writer's own, under the view's lock.
+    /// The cache's current usage, protected by the view's lock.
     struct Use {
         fileprivate var octets = 0
         fileprivate var names = 0
     }
 
-    /// Publishes an answer, under the view's lock. False when it is too large for this place.
+    /// Publishes a response, or returns false if it is too large. Call this under the view's lock.
     ///
-    /// - Parameter changes: the view's; answers of other counts are worth nothing.
+    /// - Parameter changes: The view's change count. Responses with another count are obsolete.
     func publish(
         _ answer: AnswerBlock, at name: [UInt8], _ use: inout Use, _ changes: UInt64, _ retired: inout RetiredBlocks,
         _ epochs: Epochs
@@ -46,9 +44,9 @@ final class AskedNames: Sendable {
     }
 }
 
-/// Tables whose names are there for their answers alone.
+/// Operations for tables whose names exist only to hold responses.
 extension NameTable {
-    /// Publishes an answer at a name, which is there from now on.
+    /// Publishes a response at a name, adding the name if necessary.
     @discardableResult
     func publish(
         _ answer: AnswerBlock, at name: [UInt8], _ retired: inout RetiredBlocks, _ epochs: Epochs
@@ -63,13 +61,13 @@ extension NameTable {
         return node
     }
 
-    /// Takes a name away that has no answers any more.
+    /// Removes a name that has no responses left.
     func retire(_ node: NameNode, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         remove(node)
         retired.retire(node.address, epochs)
     }
 
-    /// Takes all names away. Returns how many answers they had that still held.
+    /// Removes all names and returns how many of their responses were still valid.
     func removeNames(_ changes: UInt64, _ retired: inout RetiredBlocks, _ epochs: Epochs) -> Int {
         var nodes: [NameNode] = []
         forEach { nodes.append($0) }
@@ -81,7 +79,7 @@ extension NameTable {
         }
     }
 
-    /// Frees all names and their answers, when nobody reads them any more.
+    /// Frees all names and their responses. There must be no readers left.
     func freeNames() {
         forEach { node in
             node.freeAnswers(answers)

@@ -1,24 +1,24 @@
 import DNSWire
 import RegistryStore
 
-/// The records of an answer before they become an `AnswerBlock`: everything behind the question section.
+/// Everything in a response after the question section, before it is packed into an `AnswerBlock`.
 struct ComposedAnswer: Sendable {
-    /// One record: where its TTL stands and how to compute it when answering.
+    /// A record's position and the inputs for computing its TTL.
     struct Record: Sendable {
         /// Offset of the TTL field in `body`.
         var ttlOffset: Int
-        /// Offset behind the record in `body`.
+        /// The offset of the record's end in `body`.
         var end: Int
-        /// Slot of the lease whose rest bounds the TTL; `LeaseDeadlines.none` for none.
+        /// The slot of the lease that limits the TTL, or `LeaseDeadlines.none`.
         var deadlineSlot: UInt32
-        /// The TTL without the lease, in seconds.
+        /// The TTL in seconds, before it is capped by the lease.
         var ttl: UInt32
     }
 
-    /// An IPv4 address at the name that was asked for.
+    /// An A record at the query name.
     struct Address: Sendable {
         var address: UInt32
-        /// The TTL without the lease, in seconds.
+        /// The TTL in seconds, before it is capped by the lease.
         var ttl: UInt32
         var deadlineSlot: UInt32
     }
@@ -26,34 +26,35 @@ struct ComposedAnswer: Sendable {
     var type: RRType
     var rcode: RCODE = .noError
     var authoritative = true
-    /// The name exists without records of this type: the authority section (SOA) is written when answering.
+    /// Whether this is a NODATA response. The SOA is added when the response is written.
     var isNoData = false
-    /// All answers get one TTL, their least, not above this cap (SkyDNS, for more than one answer record).
+    /// If set, all answers get their shortest TTL, capped at this value. SkyDNS does this for multiple answers.
     var uniformTTLCap: UInt32?
-    /// Records of the answer section that may begin at any of them (round robin); none of them points to another.
+    /// The answer records that are rotated (round robin). They must not point to each other.
     var turning = 0..<0
-    /// The same of the additional section.
+    /// The additional records that are rotated.
     var turningAdditionals = 0..<0
-    /// Not the whole set: sent with TC.
+    /// Whether records were omitted, which sets TC.
     var isPartial = false
-    /// Clients without EDNS get `AnswerBlock.fewAnswers` over UDP.
+    /// Whether UDP clients without EDNS get at most `AnswerBlock.fewAnswers` answers.
     var showsFew = false
     var answerCount = 0
     var authorityCount = 0
     var additionalCount = 0
     var records: [Record] = []
     var body: [UInt8] = []
-    /// In place of `records` and `body`, since most of what is composed is this alone: at most 4,000.
+    /// A compact alternative to `records` and `body` for the common case of only A records, up to 4,000.
     var addresses: [Address] = []
-    /// In place of all three: the answers for A and SRV in one.
+    /// An alternative to `records`, `body` and `addresses` that serves both A and SRV queries.
     var sole: SoleRegistration?
-    /// Valid only while the view has this change count; nil: until the name itself changes.
+    /// If set, the response is valid only while the view has this change count. Otherwise it is valid until its name
+    /// changes.
     var viewStamp: UInt64?
-    /// Monotonic milliseconds until which a sample may be used.
+    /// When the response expires, in monotonic milliseconds.
     var validUntil = Int64.max
-    /// Of what other servers have said: since when its TTLs count down, in monotonic milliseconds.
+    /// For a forwarded response, when its TTLs started counting down, in monotonic milliseconds.
     var keptSince: Int64?
-    /// The zone it lies in, and its stamp: see `ZoneTable`.
+    /// The number and stamp of the response's zone. See `ZoneTable`.
     var zone: (number: UInt32, stamp: UInt32) = (0, 0)
 
     /// A NODATA answer.

@@ -1,25 +1,27 @@
 import DNSWire
 import RegistryStore
 
-/// Answers that nobody has asked for since their names changed.
+/// Composes responses that are not cached.
 extension DNSView {
-    /// How the cold path answered.
+    /// The result of the slow path.
     enum Reply {
-        /// Published: valid until the caller leaves its epoch.
+        /// A cached response, valid until the caller leaves its epoch.
         case published(AnswerBlock)
-        /// For this question alone: the caller frees it.
+        /// An uncached response, which the caller must free.
         case composed(AnswerBlock)
         case nxdomain(zone: Int)
         case forward
-        /// Ours, but what there is cannot be told now.
+        /// The name is ours, but its data is currently unavailable.
         case failure(ExtendedErrorCode)
         case external(Set<ExternalQuestion>)
         /// The response needs more work than the step budget allows.
         case slow(SlowQueryQueue.Priority)
     }
 
-    /// Answers a folded question from the tree, and publishes the answer where it may be kept. Inside an epoch: `zones`
-    /// becomes the table whose numbers the reply has. `client` may ask for the question's domain.
+    /// Resolves a lowercased query name and caches the response if possible.
+    ///
+    /// Call this inside an epoch, after checking that `client` may query the domain. `zones` is set to the table that
+    /// the reply's zone numbers refer to.
     func resolve(
         _ question: [UInt8], _ type: RRType, client: ClientAddress, deadlines: LeaseDeadlines, now: Int64,
         unixSeconds: Int64, externals: [ExternalQuestion: ExternalAnswer] = [:], stepBudget: Int? = nil,
@@ -37,14 +39,14 @@ extension DNSView {
                 notes.begin()
                 lookup.notes = notes
             }
-            // False: it is not filled yet, or nobody vouches for it.
+            // False if the registry is not loaded yet or may be out of date.
             lookup.knowsRegistry = base.hasContent && isVouchedFor(now: now)
             lookup.awaitsSource = awaitsSource
             let resolver = self.resolver(base, &lookup)
             if !lookup.knowsRegistry, resolver.isOfRegistry(question) { return .failure(.notReady) }
             let resolution = resolver.resolve(&lookup)
             if let priority = lookup.slowPriority { return .slow(Self.isKept(type) ? priority : .low) }
-            // Of what rests on several looks, one may be older than a change and the next one younger.
+            // The response took several tree reads and may mix states from before and after a change. Retry once.
             if !isLast, lookup.dependsOnOthers || lookup.hasLostName, changeCount != base.changes {
                 isLast = true
                 continue
@@ -61,14 +63,14 @@ extension DNSView {
         }
     }
 
-    /// What answers a question from `base` on.
+    /// Creates a resolver for the snapshot `base`, and sets `lookup.node`.
     func resolver(_ base: Base, _ lookup: inout Lookup) -> Resolver {
         lookup.node = table.find(lookup.question)
         return Resolver(
             view: self, zones: base.zones, configuration: configuration, domains: domains, names: names)
     }
 
-    /// Publishes an answer if it may be kept, and nothing that it rests on has changed since `base`.
+    /// Packs a response, and publishes it if it is cacheable and its inputs have not changed since `base`.
     func reply(
         _ answer: ComposedAnswer, _ place: Resolver.Place?, zone: Int?, _ lookup: Lookup, _ base: Base
     ) -> Reply {
@@ -84,13 +86,13 @@ extension DNSView {
         return .published(block)
     }
 
-    /// Under which type an answer is kept at a place, if so.
+    /// Returns the type under which a response is cached at `place`, or nil if it is not cached.
     private static func keptType(_ lookup: Lookup, at place: Resolver.Place) -> RRType? {
         guard place.isWildcard else { return isKept(lookup.type) ? lookup.type : nil }
         return WildcardPattern.keptType(lookup)
     }
 
-    /// Types whose answers are kept at a name: the list is bounded, whatever types strangers ask for.
+    /// Whether responses of this type are cached. A fixed set keeps clients from growing a name's list without limit.
     private static func isKept(_ type: RRType) -> Bool {
         switch type {
         case .a, .aaaa, .srv, .txt, .mx, .cname, .ptr, .ns, .hinfo, .svcb, .https, .dnskey, .ds, .any: true

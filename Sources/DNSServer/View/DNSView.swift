@@ -2,31 +2,30 @@ package import DNSWire
 package import RegistryStore
 import Synchronization
 
-/// What the DNS answers from: built from the registry's changes and zone files, read by the DNS threads without locks.
+/// The DNS server's index of the registry and the zone files. DNS threads read it without locks.
 ///
-/// A composed answer is published at its name and copied out by readers inside an epoch. Only a name that nobody asked
-/// for since it changed is composed (`Resolver`). The lock that changes take is held meanwhile for short looks into the
-/// tree, and to publish. Zones are made beside the ones that are served: it is held to swap the table of all zones,
-/// however many records they have.
+/// A composed response is cached at its name and copied out by readers inside an epoch. `Resolver` composes one on the
+/// first query after a change, taking the writers' lock only for short tree reads and to publish. New zones are built
+/// separately, so the lock is held only to swap the zone table.
 @safe
 package final class DNSView: RegistryObserver, Sendable {
     let table: NameTable
     let epochs: Epochs
     let askedNames: AskedNames
     let domains: Domains
-    /// Names that stand for the configured one (`--local`).
+    /// The aliases for the name configured with `--local`.
     let localAliases: Set<[UInt8]>
     let entryNames: EntryNames
-    /// The names of registrations, for readers.
+    /// Lock-free access to the registered names.
     let names: RegisteredNames
-    /// The domains, with their tenants as numbers, when not everybody may ask for all of them.
+    /// Maps each domain to its tenant number. Nil if there are no client restrictions.
     private let guardedNames: FixedNames?
-    /// Their slots.
+    /// The hash slots of `guardedNames`.
     let guarded: RawBlock?
-    /// Names of zones that exist whatever is registered, and whatever files say.
+    /// Names that exist regardless of registrations and zone files.
     private let standingNames: [[UInt8]]
     private let state: Mutex<ViewState>
-    /// Copies of the state's, for readers.
+    /// This and the following atomics mirror parts of `state` for lock-free readers.
     private let changes = Atomic<UInt64>(0)
     private let zonesAddress: Atomic<UInt>
     private let filled = Atomic<Bool>(true)
@@ -34,21 +33,22 @@ package final class DNSView: RegistryObserver, Sendable {
     /// `filled` and not `sourcePending`, so that the fast path needs only one load.
     private let complete = Atomic<Bool>(true)
     private let vouchedUntil = Atomic<Int64>(.max)
-    /// Held by whoever replaces the zones.
+    /// Held while the zones are replaced.
     private let parts: Mutex<Parts>
     private let current: Mutex<ViewConfiguration>
     private let configurations = Atomic<UInt64>(0)
     private let clock: RegistryClock
 
     private struct Parts {
-        /// Served when no file has them: the domains of the registrations, with SkyDNS's SOA, and `localhost`.
+        /// The built-in zones, served unless a file has the same apex: the registry domains with SkyDNS's SOA, and
+        /// `localhost`.
         var own: [ServedZone]
         var files: [ServedZone] = []
-        /// Tables that are not served any more, with the epoch in which they went.
+        /// Replaced zone tables, each with the epoch in which it was retired.
         var retired: [(table: ZoneTable, epoch: UInt64)] = []
     }
 
-    /// - Parameter answerOctets: how much memory composed answers may take.
+    /// - Parameter answerOctets: The memory limit for cached responses, in bytes.
     package init(
         configuration: ViewConfiguration, layout: KeyLayout, seed: UInt64 = .random(in: .min ... .max),
         answerOctets: Int = AnswerMemory.usual, clock: RegistryClock = .system
@@ -94,20 +94,20 @@ package final class DNSView: RegistryObserver, Sendable {
         return builder.finish()
     }
 
-    // MARK: the writers
+    // MARK: Writing
 
     private static let replacedAtOnce = 10
 
     package func registryDidChange(_ batch: ChangeBatch) {
         if batch.isLong, batch.onlyRemoves { return state.withLock { $0.postpone(batch.changes) } }
-        // Of very many the names would take much memory at once.
+        // Computing all names of a large batch up front would use too much memory.
         guard batch.changes.count < ViewState.longCount else {
             return state.withLock { if $0.apply(batch.changes[...]) { noteChange(&$0) } }
         }
         let changes = batch.changes.map { NamedChange($0, entryNames) }
-        // Nobody may see a registration gone that another one replaces in the same batch. Where nothing goes or comes,
-        // readers get the lock in between. For that moment some names say what is new and others what was before, as
-        // when a client has cached a part of them.
+        // Apply a batch that adds or removes names atomically, so that a replaced registration is never seen as
+        // missing. In-place updates are applied in parts to let readers take the lock. Readers may then briefly see a
+        // mix of old and new data, as they would through a cache.
         let atOnce = changes.allSatisfy(\.isInPlace) ? Self.replacedAtOnce : changes.count
         var rest = changes[...]
         while !rest.isEmpty {
@@ -134,7 +134,7 @@ package final class DNSView: RegistryObserver, Sendable {
         changes.store(state.changes, ordering: .releasing)
     }
 
-    /// A zone as it will be served, from what its file has. Takes as long as the file is large, and holds up nobody.
+    /// Builds the served form of a parsed zone. Takes time linear in its size, without blocking readers or writers.
     package func prepare(_ zone: Zone) -> ServedZone {
         let soa = zone.soa
         let authority = ServedZone.Authority(
@@ -145,7 +145,8 @@ package final class DNSView: RegistryObserver, Sendable {
         return ServedZone(authority, zone.rrsets, others: standingNames, table: table)
     }
 
-    /// A zone whose file cannot be read: names of registrations are answered, all others SERVFAIL.
+    /// Builds a placeholder for a zone whose file cannot be read. Registered names resolve, and all others get
+    /// SERVFAIL.
     package func prepareUnknown(_ apex: OwnerName) -> ServedZone {
         let authority = ServedZone.Authority(
             apex: apex.wire, mname: apex.wire, rname: apex.wire, serial: 0, timers: (0, 0, 0, 0), ttl: 0,
@@ -153,7 +154,8 @@ package final class DNSView: RegistryObserver, Sendable {
         return ServedZone(authority, others: standingNames, table: table)
     }
 
-    /// Replaces the zone files; registrations stay. Of zones with one apex the first is served.
+    /// Replaces the zones from files without affecting registrations. If several have the same apex, the first is
+    /// served.
     package func setZones(_ zones: [ServedZone]) {
         parts.withLock { parts in
             parts.files = zones
@@ -162,11 +164,11 @@ package final class DNSView: RegistryObserver, Sendable {
         releaseZones()
     }
 
-    /// Answers by another configuration from now on, as far as `ViewConfiguration.take` says. What was composed before
-    /// is not served any more.
+    /// Applies the settings that `ViewConfiguration.take` allows to change, and invalidates all cached responses.
     package func use(_ configuration: ViewConfiguration) {
         parts.withLock { parts in
-            // Before the zones: who composes takes the zones first, and publishes only as long as they are served.
+            // Update the configuration before the zones. A resolver reads the zones first and publishes only if they
+            // are still current.
             let now = current.withLock { current in
                 current.take(configuration)
                 return current
@@ -179,12 +181,12 @@ package final class DNSView: RegistryObserver, Sendable {
         releaseZones()
     }
 
-    /// - Parameter isNew: whether answers from zones that are as they were have to be composed again.
+    /// - Parameter isNew: Whether to also invalidate the responses of unchanged zones.
     private func serve(_ parts: inout Parts, anew isNew: Bool = false) {
         var apexes: Set<[UInt8]> = []
         var served = parts.files.filter { apexes.insert($0.authority.apex).inserted }
         served.insert(contentsOf: parts.own.filter { !apexes.contains($0.authority.apex) }, at: 0)
-        // Whoever replaces zones holds the lock of the parts, so the table does not change meanwhile.
+        // The table cannot change meanwhile, because replacing it requires the `parts` lock.
         let next = ZoneTable(served, after: state.withLock { $0.zones }, names: table, anew: isNew)
         let defaults = configuration.defaults
         let previous = state.withLock { state in
@@ -198,20 +200,20 @@ package final class DNSView: RegistryObserver, Sendable {
         parts.retired.append((previous, epochs.current))
     }
 
-    /// Gives up tables that no reader can see any more.
+    /// Releases the retired zone tables that no reader can see any more.
     private func releaseZones() {
         let released = parts.withLock { parts in
             guard !parts.retired.isEmpty else { return [ZoneTable]() }
-            // Epochs have one writer at a time: who holds the view's lock.
+            // Advancing the epoch requires the view's lock.
             let least = state.withLock { _ in epochs.advance() }
             defer { parts.retired.removeAll { $0.epoch < least } }
             return parts.retired.filter { $0.epoch < least }.map(\.table)
         }
-        // Zones of many names take their time to be freed: here, outside of the lock.
+        // Freeing a large zone is slow, so do it outside the lock.
         withExtendedLifetime(released) {}
     }
 
-    /// Why a zone and registrations cannot stand together, if so: a CNAME beside registered data of its name.
+    /// Returns a name that has both a CNAME in `zone` and a registration, if there is one.
     package func conflict(of zone: ServedZone) -> OwnerName? {
         let aliases = zone.aliases
         for start in stride(from: 0, to: aliases.count, by: Self.namesAtOnce) {
@@ -224,12 +226,14 @@ package final class DNSView: RegistryObserver, Sendable {
         return nil
     }
 
-    /// Names that are looked up under one hold of the lock.
+    /// The number of names checked per acquisition of the lock.
     private static let namesAtOnce = 256
 
-    /// Says until when what the registry holds may be answered, in monotonic milliseconds: whoever keeps it like that
-    /// of the other nodes says so again and again. After that its domain is answered SERVFAIL, so that a process that
-    /// stood still does not answer what has ended meanwhile. For ever by default. From any thread.
+    /// Declares the registry current until the given time, in monotonic milliseconds. The default is forever.
+    /// Thread-safe.
+    ///
+    /// The component that keeps the registry in sync calls this repeatedly. After the deadline, registry domains get
+    /// SERVFAIL, so that a process that was paused does not serve instances that have since expired.
     package func vouch(until: Int64) { vouchedUntil.store(until, ordering: .relaxed) }
 
     /// Reserves the names of the instances that were removed during the last hour, for the rest of that hour. Call this
@@ -278,27 +282,27 @@ package final class DNSView: RegistryObserver, Sendable {
         releaseZones()
     }
 
-    /// Looks at the state as it is now; for what takes a few steps.
+    /// Reads the state under the lock. `body` must be quick.
     func read<Result: Sendable>(_ body: (borrowing ViewState) -> Result) -> Result { state.withLock { body($0) } }
 
-    /// Names of registrations, blocks waiting to be freed, and registrations that are known (`KnownMembers`).
+    /// The numbers of names in the tree, retired blocks and entries in `KnownMembers`.
     package var counts: (names: Int, retired: Int, known: Int) {
         state.withLock { ($0.tree.nameCount, $0.tree.retired.count, $0.tree.known.count) }
     }
 
-    /// Octets of the answers that are kept, and how many have been dropped for others.
+    /// The size of the cached responses in bytes, and the number evicted.
     package var answerMemory: (octets: Int, dropped: Int) { (table.answers.octets, table.answers.droppedCount) }
 
-    /// What does not hold of the view's rules; for tests.
+    /// Returns the violated invariants of the tree, for tests.
     func faults() -> [String] { state.withLock { $0.tree.faults() } }
 
-    /// The same octets, counted one by one; for tests.
+    /// The size of the cached responses, computed by walking them all. For tests.
     var answerOctetsFound: Int {
         parts.withLock { parts in
             state.withLock { state in
                 var octets = 0
                 for table in [table, askedNames.table] { table.forEach { octets += $0.answerOctets } }
-                // Those of a domain stay while a file is served in their place.
+                // A built-in zone retains its responses while a file replaces it.
                 let served = state.zones.zones.compactMap { $0 }
                 for zone in served + parts.own.filter({ own in !served.contains { $0 === own } }) {
                     zone.names.forEach { octets += $0.answerOctets }
@@ -308,8 +312,8 @@ package final class DNSView: RegistryObserver, Sendable {
         }
     }
 
-    /// Says whether the registry has been filled. Until then its domain is answered SERVFAIL: a node that knows nothing
-    /// must not say that a name does not exist.
+    /// Sets whether the registry has been loaded. Until then, registry domains get SERVFAIL instead of a wrong
+    /// NXDOMAIN.
     package func setHasContent(_ hasContent: Bool) {
         state.withLock { $0.hasContent = hasContent }
         filled.store(hasContent, ordering: .releasing)
@@ -333,27 +337,27 @@ package final class DNSView: RegistryObserver, Sendable {
     @inline(__always)
     var isComplete: Bool { complete.load(ordering: .acquiring) }
 
-    // MARK: readers
+    // MARK: Reading
 
-    /// What shapes the answers now.
+    /// The current configuration.
     package var configuration: ViewConfiguration { current.withLock { $0 } }
 
-    /// Another number when that has changed.
+    /// A version number that changes with `configuration`.
     @inline(__always)
     var configurationCount: UInt64 { configurations.load(ordering: .acquiring) }
 
-    /// Whether one of the zones lies below a folded name, which therefore exists.
+    /// Whether a zone lies below a lowercased name, which means that the name exists.
     func isAboveZone(_ name: [UInt8]) -> Bool { state.withLock { $0.zones }.isAboveZone(name) }
 
-    /// Counts what the DNS can see.
+    /// The number of changes that were visible in the DNS.
     @inline(__always)
     var changeCount: UInt64 { changes.load(ordering: .acquiring) }
 
-    /// Whether what the registry holds may be answered.
+    /// Whether the registry is known to be current. See `vouch(until:)`.
     @inline(__always)
     func isVouchedFor(now: Int64) -> Bool { now <= vouchedUntil.load(ordering: .relaxed) }
 
-    /// False while the registry waits for its first content.
+    /// Whether the registry has been loaded.
     @inline(__always)
     package var isFilled: Bool { filled.load(ordering: .acquiring) }
 
@@ -365,11 +369,11 @@ package final class DNSView: RegistryObserver, Sendable {
         unsafe ZoneReader(block: RawBlock(allocatedAt: zonesAddress.load(ordering: .sequentiallyConsistent)))
     }
 
-    /// What an answer begins with.
+    /// A snapshot of the view at the start of a lookup.
     struct Base: Sendable {
         let zones: ZoneTable
         let hasContent: Bool
-        /// How many changes had been made.
+        /// The view's change count.
         let changes: UInt64
     }
 
@@ -377,7 +381,8 @@ package final class DNSView: RegistryObserver, Sendable {
         state.withLock { Base(zones: $0.zones, hasContent: $0.hasContent, changes: $0.changes) }
     }
 
-    /// Looks into the tree of registrations. Changes wait meanwhile, so `body` does what `ViewTree+Looks` has.
+    /// Reads the tree under the lock. This blocks writers, so `body` should use only the limited operations in
+    /// `ViewTree+Looks`.
     func look<Result: Sendable>(_ body: (inout ViewTree) -> Result) -> Result {
         state.withLock { state in
             state.tree.steps = 0
@@ -386,14 +391,14 @@ package final class DNSView: RegistryObserver, Sendable {
         }
     }
 
-    /// The most names that one look has seen; for tests.
+    /// The largest number of names visited by one tree read, for tests.
     var greatestLook: Int { state.withLock { $0.greatestLook } }
 
     func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
         state.withLock { $0.entries(at: address) }
     }
 
-    /// Publishes an answer: see `ViewState`.
+    /// Publishes a response. See `ViewState.publish`.
     func publish(_ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: Base) -> Bool {
         state.withLock { $0.publish(answer, lookup, at: place, base, askedNames) }
     }

@@ -2,14 +2,14 @@ package import DNSWire
 package import RegistryStore
 import Synchronization
 
-/// A namespace in the DNS: the domains that are its own, and who may ask for them.
+/// A namespace's presence in the DNS: its domains and the clients that may query them.
 package struct Tenant: Sendable {
     package let namespace: Namespace
-    /// Where registrations of the HTTP dialects and catalogs have their names.
+    /// The primary domain, which holds the instances from the HTTP APIs and catalogs.
     package var domain: OwnerName
-    /// Further ones. Keys of the etcd doors are answered below each of all, by the names that they spell.
+    /// Additional domains. Keys written through the etcd APIs resolve in every domain, at the names that they spell.
     package var otherDomains: [OwnerName] = []
-    /// Who may ask for names of its domains; empty: everybody.
+    /// The client networks that may query its domains. Empty means all clients.
     package var clients: [ClientNetwork] = []
 
     package init(_ namespace: Namespace, domain: OwnerName) {
@@ -20,25 +20,25 @@ package struct Tenant: Sendable {
     package var domains: [OwnerName] { [domain] + otherDomains }
 }
 
-/// Whose names are whose. Immutable, but for the networks of those who may ask.
+/// Maps names to the tenants that own them. Immutable except for the client networks.
 ///
-/// A name belongs to the closest domain at or above it, and so to one tenant. Outside all domains only the default
-/// namespace has names, as keys have them in SkyDNS: zone files may show these, and aliases lead there.
+/// A name belongs to the tenant of its closest enclosing domain. Only the default namespace has names outside all
+/// domains, like keys in SkyDNS. They are reachable through zone files and aliases.
 final class Domains: Sendable {
-    /// The place of the default namespace among the tenants.
+    /// The tenant number of the default namespace.
     static let defaultTenant = 0
 
     let tenants: [Tenant]
-    /// Whether everybody may ask for everything.
+    /// Whether no tenant has client restrictions.
     let isOpenToAll: Bool
-    /// By the tenants' numbers: whether everybody may ask. The shape of the name space rests on it.
+    /// For each tenant, whether it is unrestricted. This is fixed because the shape of the tree depends on it.
     private let openness: [Bool]
     private let lists: Mutex<ClientLists>
     private let owners: DomainOwners
-    /// Whether no name needs to be looked at: there is one tenant, and everybody may ask for what it has.
+    /// Whether there is only one, unrestricted tenant, so that ownership checks can be skipped.
     private let isShared: Bool
 
-    /// - Parameter tenants: the default namespace first; no two have the same namespace or domain.
+    /// - Parameter tenants: The tenants, starting with the default namespace. Namespaces and domains must be unique.
     init(_ tenants: [Tenant]) {
         self.tenants = tenants
         let clients = ClientLists(tenants.map(\.clients))
@@ -49,88 +49,89 @@ final class Domains: Sendable {
         isShared = tenants.count == 1 && clients.isEmpty
     }
 
-    // MARK: clients
+    // MARK: Clients
 
-    /// Who may ask for the domains of which tenant now.
+    /// The current client restrictions of all tenants.
     var clients: ClientLists { lists.withLock { $0 } }
 
     func isOpen(_ tenant: Int) -> Bool { openness.indices.contains(tenant) ? openness[tenant] : true }
 
-    /// Has others ask from now on. Tenants for whom everybody may ask stay so, and those with networks have some.
+    /// Updates the client networks. The update is ignored if it would switch a tenant between restricted and
+    /// unrestricted.
     func use(_ configuration: ViewConfiguration) {
         let clients = configuration.tenants.map(\.clients)
         guard clients.map(\.isEmpty) == openness else { return }
         lists.withLock { $0 = ClientLists(clients) }
     }
 
-    /// Nil: the namespace is not in the DNS.
+    /// Returns a namespace's tenant number, or nil if it has no domain.
     func number(of namespace: Namespace) -> Int? { owners.number(of: namespace) }
 
-    // MARK: names
+    // MARK: Names
 
-    /// The tenant in whose domain a name is.
+    /// Returns the tenant whose domain contains `name`.
     func owner(of name: [UInt8]) -> Int? { owners.closest(name)?.owner }
 
-    /// How many octets of a name stand before its domain; nil outside all domains.
+    /// Returns the offset of the domain within a name, or nil if the name is outside all domains.
     func octetsBeforeDomain(_ name: [UInt8]) -> Int? { owners.closest(name)?.start }
 
     func isDomain(_ name: [UInt8]) -> Bool { owners.closest(name)?.start == 0 }
 
-    /// The tenant whose names an answer may show that a question for this name gets. Nil: nobody's, since the name is
-    /// outside all domains, and not everybody may ask for what the default namespace has.
+    /// Returns the tenant whose names a response for `name` may show. Nil if the name is outside all domains and the
+    /// default namespace is restricted.
     func tenant(ofQuestion name: [UInt8]) -> Int? {
         if isShared { return Self.defaultTenant }
         return owner(of: name) ?? (isOpen(Self.defaultTenant) ? Self.defaultTenant : nil)
     }
 
-    /// Whether an answer that shows names of `tenant` may say what there is at another name that it leads to.
+    /// Whether a response for `tenant` may include data for the target `name`.
     func mayShow(_ name: [UInt8], _ tenant: Int?) -> Bool {
         if isShared { return true }
         return owner(of: name).map { $0 == tenant } ?? true
     }
 
-    /// Whether registrations of a tenant are answered at a name.
+    /// Whether a tenant's registrations may be served at `name`.
     func mayHave(_ tenant: Int, _ name: [UInt8]) -> Bool {
         if isShared { return true }
         guard let owner = owner(of: name) else {
-            // Reverse names are no domain's; they are told to those alone who may ask for what they lead to.
+            // Reverse names belong to no domain. Their records are filtered per client instead.
             return tenant == Self.defaultTenant && (isOpen(tenant) || ReverseName.isReverse(name))
         }
         return owner == tenant
     }
 
-    /// Whether two names are the same tenant's.
+    /// Whether two names belong to the same tenant.
     func areOfOne(_ a: [UInt8], _ b: [UInt8]) -> Bool { isShared || tenant(ofQuestion: a) == tenant(ofQuestion: b) }
 
-    // MARK: the shape of the name space
+    // MARK: Tree structure
 
-    /// All domains, in the order of the tenants.
+    /// All domains, in tenant order.
     var all: [(name: [UInt8], tenant: Int)] {
         tenants.enumerated().flatMap { number, tenant in tenant.domains.map { ($0.wire, number) } }
     }
 
-    /// The domains that lie within what is another's: what is below them is not below the names above.
+    /// The domains whose parent name is not the same tenant's. Each starts a separate tree that is invisible from
+    /// above.
     var cuts: [[UInt8]] {
         all.filter { domain in
             TreeName.parent(of: domain.name).map { tenant(ofQuestion: $0) != domain.tenant } ?? false
         }.map(\.name)
     }
 
-    /// The names right above the domains. They exist whatever is registered: a resolver that hears of one that it does
-    /// not exist asks for nothing below it (RFC 8020).
+    /// The parent names of the domains. They always exist, because a resolver that gets NXDOMAIN for a name queries
+    /// nothing below it (RFC 8020).
     var enclosers: [[UInt8]] { all.compactMap { TreeName.parent(of: $0.name) } }
 }
 
-/// Who may ask for the domains of which tenant.
+/// The client networks that may query each tenant's domains.
 ///
-/// Networks lie in one list behind each other, so that looking at them costs no reference counting but that of the
-/// list: each thread has a copy of its own.
+/// All networks are in one flat array to minimize reference counting, and each thread has its own copy.
 struct ClientLists: Sendable {
     private let networks: [ClientNetwork]
-    /// By the tenants' numbers, where their networks end.
+    /// For each tenant, the end index of its networks.
     private let ends: [Int]
 
-    /// - Parameter lists: by the tenants' numbers; an empty one: everybody.
+    /// - Parameter lists: The networks of each tenant. An empty list allows all clients.
     init(_ lists: [[ClientNetwork]]) {
         var networks: [ClientNetwork] = []
         ends = lists.map { list in
@@ -147,7 +148,7 @@ struct ClientLists: Sendable {
 
     var copy: ClientLists { ClientLists(copying: self) }
 
-    /// Whether everybody may ask for everything.
+    /// Whether there are no restrictions.
     var isEmpty: Bool { networks.isEmpty }
 
     private func range(_ tenant: Int) -> Range<Int> {

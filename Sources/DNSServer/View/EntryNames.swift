@@ -1,23 +1,24 @@
 import DNSWire
 import RegistryStore
 
-/// Which names an entry has in the tree. Those by which clients find them are `ViewTree`'s business.
+/// Computes an entry's names in the tree. `ViewTree` adds the derived names that clients query.
 struct EntryNames {
     let layout: KeyLayout
     let domains: Domains
 
-    /// The names in the tree at which the entry is a leaf; empty for what the DNS does not answer. All are its
-    /// tenant's: it does not have what its service or key spells when that is another's.
+    /// Returns the names at which an entry is a leaf, or none if it is not served. Names in another tenant's domain are
+    /// excluded.
     func names(of entry: Entry) -> [[UInt8]] {
         entry.isAnswered ? possibleNames(of: entry) : []
     }
 
-    /// Whether two entries of one key surely have the same names: what only a key names has those of the key.
+    /// Whether two versions of one key are certain to have the same names. This holds for plain keys, whose name
+    /// depends only on the key.
     func areSame(_ one: Entry, _ other: Entry) -> Bool {
         one.isAnswered == other.isAnswered && one.instance == nil && other.instance == nil
     }
 
-    /// The same whether the DNS answers with the entry as it is or not.
+    /// Returns the names that an entry would have if it were served.
     func possibleNames(of entry: Entry) -> [[UInt8]] {
         guard let tenant = domains.number(of: entry.namespace) else { return [] }
         var names: [[UInt8]] = []
@@ -29,8 +30,7 @@ struct EntryNames {
             let (id, service) = (instance.id, instance.service)
             add(name(id, service, nil, under: domain))
             for qualifier in instance.qualifiers { add(name(id, service, qualifier, under: domain)) }
-            // The key of a registration of the dialects is the store's business; a key that an etcd door wrote has its
-            // name.
+            // An instance's key is internal to the store, unless it was written through an etcd API.
             if entry.storedValue == nil { return names }
         }
         if let name = layout.ownerName(ofKey: entry.key), domains.mayHave(tenant, name), !names.contains(name),
@@ -41,7 +41,7 @@ struct EntryNames {
         return names
     }
 
-    /// Whether it is `localhost` or below, which means this machine whatever is registered (RFC 6761 §6.3).
+    /// Whether the name is at or below `localhost`, which registrations cannot override (RFC 6761 §6.3).
     private func isOfThisHost(_ name: [UInt8]) -> Bool {
         TreeName.isSubdomain(name, of: Localhost.name) && domains.owner(of: name) == nil
     }
@@ -55,7 +55,7 @@ struct EntryNames {
         return TreeName.join(labels, under: domain)
     }
 
-    /// The same for texts that are labels as they are, as most are, at a fraction of the cost; nil for others.
+    /// A fast path for `name`, for parts that are already valid labels. Returns nil for others.
     private func plainName(_ id: String, _ service: String, _ qualifier: String?, under domain: [UInt8]) -> [UInt8]? {
         let qualifierCount = qualifier.map { $0.utf8.count + 1 } ?? 0
         let count = id.utf8.count + service.utf8.count + 2 + qualifierCount + domain.count
@@ -78,7 +78,7 @@ struct EntryNames {
         name.append(contentsOf: label.utf8)
     }
 
-    /// The address whose reverse name points to this entry: registrations of the dialects and catalogs only.
+    /// Returns the address whose reverse name points to this entry. Only instances have one, not plain keys.
     func reverseAddress(of entry: Entry) -> ServiceHost? {
         guard let instance = entry.instance, instance.isAnswering, domains.number(of: entry.namespace) != nil,
             let host = entry.host
@@ -90,17 +90,17 @@ struct EntryNames {
     }
 }
 
-/// Reverse names and the addresses they mean.
+/// Converts reverse names to addresses and networks.
 enum ReverseName {
     private static let inAddr: [UInt8] = Array("\u{07}in-addr\u{04}arpa\u{00}".utf8)
     private static let ip6: [UInt8] = Array("\u{03}ip6\u{04}arpa\u{00}".utf8)
 
-    /// Whether a folded name is below in-addr.arpa or ip6.arpa.
+    /// Whether a lowercased name is at or below `in-addr.arpa` or `ip6.arpa`.
     static func isReverse(_ name: [UInt8]) -> Bool {
         TreeName.isSubdomain(name, of: inAddr) || TreeName.isSubdomain(name, of: ip6)
     }
 
-    /// Whether reverse names can be at or below a folded name.
+    /// Whether reverse names can exist at or below a lowercased name.
     static func mayEnclose(_ name: [UInt8]) -> Bool {
         isReverse(name) || TreeName.isSubdomain(inAddr, of: name)
     }
@@ -123,8 +123,8 @@ enum ReverseName {
         return .ipv6(octets[..<8].reduce(0) { $0 << 8 | UInt64($1) }, octets[8...].reduce(0) { $0 << 8 | UInt64($1) })
     }
 
-    /// The addresses that a folded reverse name is about, by those of its labels that are numbers; nil for names
-    /// elsewhere.
+    /// Returns the network described by the leading address labels of a lowercased reverse name, or nil for other
+    /// names.
     static func network(_ name: [UInt8]) -> ClientNetwork? {
         let labels = TreeName.labels(of: name).dropLast(2).reversed()
         var octets: [UInt8] = []

@@ -11,16 +11,16 @@ import Synchronization
 /// - Slots are never freed while the process lives, so a reader's slot stays valid whatever the writer does.
 @safe
 final class Epochs: @unchecked Sendable {
-    /// Readers at most: DNS threads and event loops together; `register` refuses more.
+    /// The maximum number of readers, counting DNS threads and event loops.
     static let readersMax = 512
 
     private let global = Atomic<UInt64>(1)
     private let registered = Atomic<Int>(0)
     private let slots: UnsafeMutablePointer<Atomic<UInt64>>
-    /// Words between two readers' slots, so that they share no cache line.
+    /// The distance between reader slots in words, so that they don't share a cache line.
     private static let stride = 8
     private static let idle = UInt64.max
-    /// Looked at in debug builds: there is one writer at a time.
+    /// Used in debug builds to assert that there is only one writer.
     private let isAdvancing = Atomic<Bool>(false)
 
     init() {
@@ -38,7 +38,7 @@ final class Epochs: @unchecked Sendable {
         unsafe slots.deallocate()
     }
 
-    /// A new reader's slot number; nil when `readersMax` are taken.
+    /// Returns a slot number for a new reader, or nil if all are taken.
     func register() -> Int? {
         let number = registered.add(1, ordering: .relaxed).oldValue
         return number < Self.readersMax ? number : nil
@@ -61,7 +61,8 @@ final class Epochs: @unchecked Sendable {
     /// The epoch to stamp on a block that was just unlinked.
     var current: UInt64 { global.load(ordering: .sequentiallyConsistent) }
 
-    /// Starts a new epoch and returns the smallest one a reader may still be in: blocks stamped below it are free.
+    /// Starts a new epoch and returns the oldest one that a reader may still be in. Blocks retired before it can be
+    /// freed.
     func advance() -> UInt64 {
         assert(!isAdvancing.exchange(true, ordering: .relaxed), "concurrent writers advanced the epoch")
         defer { assert(isAdvancing.exchange(false, ordering: .relaxed)) }
@@ -75,19 +76,19 @@ final class Epochs: @unchecked Sendable {
     }
 }
 
-/// Blocks that were unlinked and wait for their readers to leave. Owned by the writer.
+/// Unlinked blocks that are freed once their readers have left. Owned by the writer.
 struct RetiredBlocks {
-    /// Of the names whose answers are retired here.
+    /// The memory accounting for the responses that are retired here.
     let answers: AnswerMemory
-    /// Memory of names, of which some are retired here.
+    /// The allocator for name nodes.
     let pages = NamePages()
-    /// Added to the address of a block that is from there: all are at multiples of 8.
+    /// Tags the address of a block from `pages`. All blocks are 8-byte aligned, so the low bit is free.
     private static let pageMark: UInt = 1
     private var blocks: [(address: UInt, epoch: UInt64)] = []
-    /// Reclaim when so many wait: bounds the memory and spreads the cost of looking at every reader.
+    /// The number of blocks that triggers reclamation. It limits memory and amortizes the scan of all readers.
     private static let threshold = 256
-    /// When to look next. While a reader stays inside, nothing goes: twice as many wait then before the next look, so
-    /// that a long change costs no more for each block than a short one.
+    /// The block count for the next reclamation. It doubles while a reader prevents freeing, to keep the cost per block
+    /// constant.
     private var due = threshold
 
     init(_ answers: AnswerMemory = AnswerMemory()) { self.answers = answers }
@@ -99,7 +100,7 @@ struct RetiredBlocks {
         if blocks.count >= due { reclaim(epochs) }
     }
 
-    /// The same for a block of `pages`.
+    /// Retires a node that was allocated from `pages`.
     mutating func retire(name: NameNode, _ epochs: Epochs) { retire(name.address | Self.pageMark, epochs) }
 
     /// Frees every block whose readers are gone.

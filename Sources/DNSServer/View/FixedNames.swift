@@ -1,16 +1,16 @@
 import Glibc
 
-/// Names that do not change once they are made, each with a number and a list of published answers: those of a zone
-/// file, and the apexes of all zones. Found as in `NameTable`, by the same hashes.
-///
-/// SAFETY: the invariants of this file:
-/// - Names lie behind each other in one block, at multiples of 16, each with its zeros (`NameNode`). The block grows
-///   only while the names are made; slots get their addresses when it does not move any more.
-/// - `octets` is what is used of the block, so that walking from name to name by their lengths ends there.
-/// - Readers reach the blocks through a `ZoneTable` that the epochs keep alive; `deinit` runs when none is left.
+/// An immutable set of names, each with a number and a list of cached responses. It holds a zone file's names or the
+/// apexes of all zones, and uses the same slots and hashes as `NameTable`.
+/// SAFETY:
+/// - The zero-padded nodes (`NameNode`) are contiguous in one block, 16-byte aligned. The block grows only while it is
+///   being built, and the slots get addresses once it no longer moves.
+/// - `octets` is the used size of the block, so walking from node to node ends exactly there.
+/// - Readers reach the blocks through a `ZoneTable` that the epochs keep alive, so `deinit` runs when no reader is
+///   left.
 @safe
 final class FixedNames: @unchecked Sendable {
-    /// Slots as those of `NameTable`.
+    /// The hash slots, in the format of `NameTable`.
     let slots: RawBlock
     private let nodes: RawBlock
     private let octets: Int
@@ -31,10 +31,10 @@ final class FixedNames: @unchecked Sendable {
         unsafe nodes.free()
     }
 
-    /// Finds a folded name, using the hash function of `table`.
+    /// Finds a lowercased name, using the hash function of `table`.
     func find(_ name: [UInt8], _ table: NameTable) -> NameNode? { unsafe table.find(name, in: slots) }
 
-    /// All names, in the order in which they were added.
+    /// Calls `body` for each name in insertion order.
     func forEach(_ body: (NameNode) -> Void) {
         var offset = 0
         while let (node, next) = name(at: offset) {
@@ -43,19 +43,18 @@ final class FixedNames: @unchecked Sendable {
         }
     }
 
-    /// The name at an offset, 0 or what the name before it came with as `next`; nil behind the last one.
+    /// Returns the node at `offset` and the offset of the next one, or nil at the end. Start at 0.
     func name(at offset: Int) -> (name: NameNode, next: Int)? {
         guard offset < octets else { return nil }
         let node = unsafe NameNode(address: nodes.address &+ UInt(offset))
         return (node, offset + Self.size(node.nameLength))
     }
 
-    /// Octets a name takes.
+    /// Returns the aligned size of a node whose name has `length` bytes.
     fileprivate static func size(_ length: Int) -> Int { (NameNode.size(length) + 15) & ~15 }
 
-    /// Collects names. Each is found while others are added.
-    ///
-    /// SAFETY: slots hold offsets into the block here, one more than they are, so that 0 says empty.
+    /// Builds a `FixedNames`, merging duplicates.
+    /// SAFETY: while building, a slot holds a node's offset in units of 16 bytes, plus one so that 0 means empty.
     @safe
     struct Builder: ~Copyable {
         private let table: NameTable
@@ -64,10 +63,10 @@ final class FixedNames: @unchecked Sendable {
         private var octets = 0
         private var slots: [UInt32]
         private(set) var count = 0
-        /// The name looked for, with its slack.
+        /// A padded buffer for the name being added.
         private let name = unsafe RawBlock.allocate(512)
 
-        /// `expected`: how many names there will be, at a guess.
+        /// - Parameter expected: The estimated number of names.
         init(table: NameTable, expected: Int) {
             self.table = table
             capacity = max(expected, 1) * 64
@@ -80,7 +79,7 @@ final class FixedNames: @unchecked Sendable {
             unsafe name.free()
         }
 
-        /// A power of two that leaves two fifths empty.
+        /// Returns a power of two that keeps the load factor at or below 60%.
         private static func slotCount(_ names: Int) -> Int {
             var count = 8
             while count * 6 < (names + 1) * 10 { count *= 2 }
@@ -91,8 +90,8 @@ final class FixedNames: @unchecked Sendable {
             unsafe NameNode(address: nodes.address &+ UInt(offset))
         }
 
-        /// The number of a name in wire form of at most 255 octets, and whether it is new. Numbers count from 0 unless
-        /// one is given.
+        /// Adds a wire-format name of at most 255 bytes, and returns its number and whether it is new. Numbers are
+        /// sequential from 0 unless `number` is given.
         mutating func add(_ wire: ArraySlice<UInt8>, number: UInt32? = nil) -> (number: UInt32, isNew: Bool) {
             unsafe name.copy(wire, at: 0)
             for place in 0..<16 { unsafe name.store(UInt8(0), at: wire.count + place) }
@@ -120,7 +119,7 @@ final class FixedNames: @unchecked Sendable {
             let size = FixedNames.size(length)
             if octets + size > capacity {
                 let larger = unsafe RawBlock.allocate(capacity * 2 + 512 + NameNode.slack)
-                // SAFETY: both blocks have at least `octets` octets.
+                // SAFETY: both blocks have at least `octets` bytes.
                 unsafe larger.pointer(at: 0, count: octets).copyMemory(
                     from: nodes.pointer(at: 0, count: octets), byteCount: octets)
                 unsafe nodes.free()
@@ -147,7 +146,7 @@ final class FixedNames: @unchecked Sendable {
             slots = larger
         }
 
-        /// The names, for good.
+        /// Returns the finished, immutable set.
         consuming func finish() -> FixedNames {
             let array = unsafe NameTable.makeArray(slots: slots.count)
             for place in slots where place != 0 {
@@ -156,7 +155,7 @@ final class FixedNames: @unchecked Sendable {
             }
             let names = unsafe FixedNames(
                 slots: array, nodes: nodes, octets: octets, count: count, answers: table.answers)
-            // The block has a new owner; an empty one is left to be freed.
+            // `names` now owns the block. Leave a dummy for `deinit` to free.
             unsafe nodes = .allocate(1)
             return names
         }

@@ -1,8 +1,8 @@
 import RegistryStore
 
 extension Change {
-    /// Whether names, addresses and numbers of the entry are the same before and after, its lease aside: an equal put,
-    /// other metadata, another state of Eureka's or Consul's. Answers at its names then stay as they are.
+    /// Whether the change leaves the entry's DNS records the same, apart from its lease. Examples are an identical put,
+    /// new metadata, or another Eureka or Consul status. Cached responses at its names then stay valid.
     var keepsRecords: Bool {
         guard let previous, let current else { return false }
         return !contentChanged || previous.hasRecords(of: current)

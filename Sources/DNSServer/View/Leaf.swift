@@ -1,7 +1,7 @@
 import RegistryStore
 
-/// The registrations at exactly one name or address, in the order of their keys: the smallest key is the survivor of
-/// equal values. At an address there may be those of several tenants.
+/// The registrations at exactly one name or address, sorted by key. The smallest key wins among duplicates. An address
+/// can have entries of several tenants.
 enum Leaf {
     case none
     case one(Entry)
@@ -51,9 +51,9 @@ enum Leaf {
         }
     }
 
-    /// Removes an entry. Whether one of its tenant and key was there.
+    /// Removes an entry, and returns whether one with its tenant and key was present.
     ///
-    /// A key has two while the older one waits to be removed (`ViewState.postpone`); the newer one stands first.
+    /// A key has two entries while the older one awaits removal (`ViewState.postpone`). The newer one comes first.
     mutating func remove(_ gone: Entry) -> Bool {
         switch self {
         case .none: return false
@@ -72,7 +72,7 @@ enum Leaf {
         }
     }
 
-    /// The first place whose entry is not before another one.
+    /// Returns the index of the first entry that does not precede `wanted`.
     private static func place(of wanted: Entry, in entries: [Entry]) -> Int {
         var low = 0
         var high = entries.count
@@ -85,10 +85,10 @@ enum Leaf {
 }
 
 extension Entry {
-    /// Whether it has the same place in the store: two tenants may have the same key.
+    /// Whether both entries have the same key and namespace.
     fileprivate func hasPlace(of other: Entry) -> Bool { key == other.key && namespace == other.namespace }
 
-    /// The order of keys, then of tenants.
+    /// Orders entries by key, then by namespace.
     fileprivate func precedes(_ other: Entry) -> Bool {
         key == other.key ? namespace < other.namespace : key.lexicographicallyPrecedes(other.key)
     }

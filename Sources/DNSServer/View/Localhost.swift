@@ -1,17 +1,17 @@
 import DNSWire
 
-/// `localhost`, all names below it, and its reverse names: answered here, whoever asks (RFC 6761 §6.3).
+/// The built-in data for `localhost`, its subdomains and its reverse names, served to all clients (RFC 6761 §6.3).
 enum Localhost {
     static let name = Array("\u{09}localhost\u{00}".utf8)
-    /// Of 127.0.0.1 and ::1.
+    /// The reverse names of 127.0.0.1 and ::1.
     static let reverseNames = [
         Array("\u{01}1\u{01}0\u{01}0\u{03}127\u{07}in-addr\u{04}arpa\u{00}".utf8),
         Array(("\u{01}1" + String(repeating: "\u{01}0", count: 31) + "\u{03}ip6\u{04}arpa\u{00}").utf8),
     ]
-    /// Seconds; they never change.
+    /// The TTL in seconds. It is long because the records never change.
     static let ttl: UInt32 = 86_400
 
-    /// The zone; reverse names are none, since registrations have them too.
+    /// Returns the `localhost` zone. The reverse names are not in a zone, because registrations can have them too.
     static func zone(_ table: NameTable) -> ServedZone {
         let authority = ServedZone.Authority(
             apex: name, mname: name, rname: Array("\u{06}nobody\u{07}invalid\u{00}".utf8), serial: 1,

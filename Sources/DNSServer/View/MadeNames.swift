@@ -1,17 +1,17 @@
 import RegistryStore
 
-/// Labels of the tree for the original names of the HTTP dialects.
+/// Converts the service names, IDs and tags from the HTTP APIs to tree labels.
 ///
-/// An original name stands as it is, as the parts of keys do, so that a service is one wherever it is written. Two
-/// kinds are *marked*: names that are too long, and those that differ from a label only by capitals, whose SRV targets
-/// are lower case while an etcd key's keep their capitals. A marked label is the DNS label followed by the original,
-/// padded to more than 63 bytes so that it cannot collide with a query or a key.
+/// A name is normally used unchanged, like the parts of a key, so that a service has the same node however it was
+/// registered. Two kinds are *marked*: names that are too long, and those that differ from a valid label only by
+/// uppercase letters (their SRV targets are lowercase, while an etcd key's keep their case). A marked label is the DNS
+/// label followed by the original, padded to more than 63 bytes so that it cannot collide with a query or a key.
 enum TreeLabel {
-    /// Between label and original; no label has it.
+    /// Separates the DNS label from the original. It never occurs in a label.
     private static let separator: UInt8 = 0
-    /// Fills short ones up; no text has it.
+    /// The padding byte. It never occurs in UTF-8.
     private static let filler: UInt8 = 0xff
-    /// Longer originals are told apart by their digests: an octet says how long a label is.
+    /// Longer originals are replaced by their digest, because a label's length must fit in one byte.
     private static let originalMax = 190
 
     static func make(_ original: String) -> [UInt8] {
@@ -27,24 +27,24 @@ enum TreeLabel {
 
     static func isMarked(_ label: ArraySlice<UInt8>) -> Bool { label.count > 63 }
 
-    /// What a label was made of, for people; the digest of what was very long.
+    /// Returns the original text of a label for display, or its digest if it was very long.
     static func original(_ label: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         guard isMarked(label) else { return label }
         return label.drop { $0 != separator }.dropFirst().prefix { $0 != filler }
     }
 
-    /// The label that the DNS has for one of the tree, a key's included.
+    /// Returns the DNS label for a tree label.
     static func plain(_ label: ArraySlice<UInt8>) -> [UInt8] {
         if isMarked(label) { return Array(label.prefix { $0 != separator }) }
         return KeyLayout.isLabel(label) ? Array(label) : KeyLayout.dnsLabel(String(decoding: label, as: UTF8.self))
     }
 
-    /// The same without A-labels: `gr-e` for `größe`.
+    /// Returns the DNS label without A-labels: `gr-e` for `größe`.
     static func ascii(_ label: ArraySlice<UInt8>) -> [UInt8] {
         isMarked(label) ? plain(label) : KeyLayout.asciiLabel(TreeName.folded(Array(label)))
     }
 
-    /// The same for a host name: letters, digits, and hyphens between them (RFC 1123 section 2.1).
+    /// Returns the label in host name form: letters, digits and inner hyphens (RFC 1123 section 2.1).
     static func host(_ label: ArraySlice<UInt8>) -> [UInt8] {
         let hyphen = UInt8(ascii: "-")
         var host = plain(label).map { $0 == UInt8(ascii: "_") ? hyphen : $0 }[...]
@@ -54,13 +54,12 @@ enum TreeLabel {
     }
 }
 
-/// Tells the service of one label of the tree from others: most members of a name have the same, which is looked at
-/// once.
+/// Matches service names against one tree label. Results are memoized, because most members of a name share a service.
 struct ServiceLabel {
     private let label: ArraySlice<UInt8>
     private var known: [[UInt8]: Bool] = [:]
 
-    /// Of the first label of a name; nil for the root.
+    /// Uses the first label of `name`. Returns nil for the root.
     init?(_ name: [UInt8]) {
         guard let label = TreeName.labels(of: name).first else { return nil }
         self.label = label
@@ -76,21 +75,21 @@ struct ServiceLabel {
     }
 }
 
-/// The names that are made from a name of the tree which clients could not ask for, or not use as a host name.
+/// Derives queryable names and host names from tree names that are not valid as such.
 struct MadeNames {
-    /// Their labels stay as they are.
+    /// The domains, whose own labels are never changed.
     let domains: Domains
 
     enum Kind {
-        /// A host name.
+        /// A valid host name.
         case host
-        /// A host name but for its capitals, which questions do not have.
+        /// A valid host name with uppercase letters, which a lowercased query cannot match.
         case capitals
         case other
     }
 
-    /// Where the labels end that may be changed. What zone a name outside the domains belongs to is the files'
-    /// business, and they change: its two topmost labels stay.
+    /// Returns the end offset of the labels that may be changed. Outside all domains, the zone depends on files that
+    /// can change, so the top two labels are always left alone.
     private func end(_ name: [UInt8]) -> Int {
         if let end = domains.octetsBeforeDomain(name) { return end }
         return name.count - TreeName.labels(of: name).suffix(2).reduce(1) { $0 + 1 + $1.count }
@@ -117,23 +116,24 @@ struct MadeNames {
         return kind
     }
 
-    /// Whether a question can have a name of the tree: no marked label, no capitals.
+    /// Whether a query can match a tree name: it has no marked labels and no uppercase letters.
     func isAskable(_ name: [UInt8]) -> Bool {
         TreeName.labels(of: name).allSatisfy { label in
             !TreeLabel.isMarked(label) && !label.contains { (0x41...0x5a).contains($0) }
         }
     }
 
-    /// With the labels that the DNS has for original names; nil when it is too long.
+    /// Returns the name with DNS labels in place of the originals, or nil if it is too long.
     func plain(_ name: [UInt8]) -> [UInt8]? { changed(name, TreeLabel.plain) }
 
-    /// For clients that know no A-labels; nil when it has no letters of other scripts, or nothing is left of a label.
+    /// Returns the name for clients without A-label support. Nil if the name is ASCII already or a label would have no
+    /// characters left.
     func ascii(_ name: [UInt8]) -> [UInt8]? {
         guard name.contains(where: { $0 >= 0x80 }), let ascii = changed(name, TreeLabel.ascii) else { return nil }
         return TreeName.labels(of: ascii).contains { $0.elementsEqual("-".utf8) } ? nil : ascii
     }
 
-    /// As a host name; nil when it is too long.
+    /// Returns the name in host name form, or nil if it is too long.
     func host(_ name: [UInt8]) -> [UInt8]? { changed(name, TreeLabel.host) }
 
     /// The names derived from a name. If several nodes claim the same name, the lowest rank wins: the DNS labels of
@@ -154,7 +154,7 @@ struct MadeNames {
         return TreeName.make(labels: TreeName.labels(of: name).prefix(count).map(change), under: rest)
     }
 
-    /// A host name that nobody else can have, below the next name above that is a host name itself.
+    /// Returns a unique fallback host name, below the closest ancestor that is a valid host name.
     func spare(_ name: [UInt8]) -> [UInt8]? {
         guard let first = TreeName.labels(of: name).first else { return nil }
         var above = TreeName.parent(of: name)

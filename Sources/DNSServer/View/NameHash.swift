@@ -1,14 +1,13 @@
-/// Hashing and comparing wire names 16 octets at a time.
-///
-/// SAFETY: the callers guarantee that a name which is hashed or compared is followed by zeros up to the next multiple
-/// of 16 octets from where it begins, all of them readable.
+/// SIMD hashing, comparison and copying of wire-format names, 16 bytes at a time.
+/// SAFETY: callers guarantee that a name being hashed or compared is padded with readable zeros to a multiple of 16
+/// bytes.
 enum NameHash {
     typealias Lane = SIMD16<UInt8>
 
     @inline(__always)
     private static func words(_ lane: Lane) -> SIMD2<UInt64> { unsafe unsafeBitCast(lane, to: SIMD2<UInt64>.self) }
 
-    /// ASCII capitals to small letters; other octets, label lengths (at most 63) included, stay.
+    /// Lowercases ASCII letters. Other bytes, including label lengths (at most 63), are unchanged.
     @inline(__always)
     static func fold(_ lane: Lane) -> Lane {
         lane
@@ -16,7 +15,7 @@ enum NameHash {
                 with: Lane.zero, where: (lane &- Lane(repeating: 65)) .>= Lane(repeating: 26))
     }
 
-    /// A lane with its octets from `count` on zeroed.
+    /// Returns `lane` with all bytes from `count` on set to zero.
     @inline(__always)
     private static func start(of lane: Lane, _ count: Int) -> Lane {
         let positions = Lane(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15)
@@ -59,7 +58,7 @@ enum NameHash {
         return true
     }
 
-    /// Whether a name begins with some octets, which are followed by zeros up to the next multiple of 8.
+    /// Whether `name` begins with the `count` bytes at `start`, which are zero-padded to a multiple of 8.
     @inline(__always)
     static func sameStart(_ name: UnsafeRawPointer, _ start: UnsafeRawPointer, _ count: Int) -> Bool {
         var offset = 0
@@ -74,8 +73,8 @@ enum NameHash {
         return true
     }
 
-    /// Writes the folded name to `target`, with at least 16 zeros behind it, and hashes it. The target has 32 octets of
-    /// room behind the name.
+    /// Writes the lowercased name and at least 16 zeros to `target`, and returns its hash. `target` needs 32 bytes of
+    /// room after the name.
     @inline(__always)
     static func fold(
         _ source: UnsafeRawPointer, _ count: Int, to target: UnsafeMutableRawPointer, _ seed: UInt64
@@ -99,7 +98,7 @@ enum NameHash {
         unsafe (target + offset).storeBytes(of: (source + offset).loadUnaligned(as: Lane.self), as: Lane.self)
     }
 
-    /// Copies `count` octets, and up to 63 more where there are fewer than 64.
+    /// Copies `count` bytes, or a full 64 if `count` is smaller.
     @inline(__always)
     static func copyRoughly(_ source: UnsafeRawPointer, _ count: Int, to target: UnsafeMutableRawPointer) {
         guard count <= 64 else { return unsafe target.copyMemory(from: source, byteCount: count) }
@@ -109,7 +108,7 @@ enum NameHash {
         unsafe copyLane(source, 48, to: target)
     }
 
-    /// Copies exactly `count` octets, which are 16 at least. Lanes may overlap.
+    /// Copies exactly `count` bytes using overlapping lanes. `count` must be at least 16.
     @inline(__always)
     static func copyExactly(_ source: UnsafeRawPointer, _ count: Int, to target: UnsafeMutableRawPointer) {
         guard count <= 64 else { return unsafe target.copyMemory(from: source, byteCount: count) }

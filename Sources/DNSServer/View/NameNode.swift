@@ -1,18 +1,16 @@
 import DNSWire
 import Synchronization
 
-/// One owner name of the view: immutable name octets, and the head of its answers, which the writer swaps.
+/// One owner name in the view: the immutable name and the head of its response list, which the writer swaps atomically.
 ///
-/// Layout: see `Offset`. The name is padded with zeros to a multiple of 16 bytes, the width of one comparison.
+/// See `Offset` for the layout. The name is zero-padded to a multiple of 16 bytes, the width of one comparison.
 ///
-/// Most names of registrations are *short* (`Flag.short`): they store the address of a node that holds their suffix,
-/// and only the labels before it, padded to a multiple of 8 bytes. Such a node usually takes 32 bytes.
-///
-/// SAFETY: the name that a short one ends with belongs to a node above it in the tree, and is not short. It leaves the
-/// tree later and is retired later, so that whoever may read the one may read the other.
-///
-/// SAFETY: a published answer is owned by exactly one of three: the name whose list holds it, the retired blocks, or
-/// nobody any more. Every function here that takes an answer out of the list hands it on in the same step.
+/// Most registered names are *short* (`Flag.short`): they store the address of a node that holds their suffix, and only
+/// the labels before it, padded to a multiple of 8 bytes. Such a node usually takes 32 bytes.
+/// SAFETY: a short node's suffix is an ancestor that is not short itself. The ancestor is removed and retired later, so
+/// any reader that can see the short node can also read its suffix.
+/// SAFETY: a published response is owned by the list of its name, then by the retired blocks, and is then freed. Every
+/// function here that unlinks a response transfers its ownership in the same step.
 @safe
 struct NameNode: Equatable {
     let block: RawBlock
@@ -31,25 +29,24 @@ struct NameNode: Equatable {
         static var name: Int { 24 }
     }
 
-    /// What a zone file says of a name and of those below it; one is of the tree's.
+    /// The node's flags. The first three apply to zone file names, and the rest to tree names.
     enum Flag {
-        /// At or below this name another server answers (NS records below a zone's apex), or names below it stand for
-        /// others (DNAME).
+        /// The name is at or below a delegation or a DNAME.
         static let delegated: UInt16 = 1
         /// A wildcard (`*`) exists directly below this name.
         static let hasWildcard: UInt16 = 2
         /// Names below this one may exist although the zone does not have them (`Authority.hasOtherNames`).
         static let unknown: UInt16 = 4
-        /// The name was made from another one of the tree, and given to its node.
+        /// The name is derived from another tree name and points to that name's node.
         static let given: UInt16 = 8
-        /// The name is a host name as it is.
+        /// The name is a valid host name.
         static let host: UInt16 = 16
-        /// The octets of its end are another name's.
+        /// The name's suffix is stored in another node.
         static let short: UInt16 = 32
     }
     static let slack = 16
 
-    /// Octets that a name takes with what stands before it and the zeros behind it.
+    /// Returns the size of a node, including its header and padding, for a name of `length` bytes.
     static func size(_ length: Int) -> Int { Offset.name + (length + 15) & ~15 }
 
     /// The size of a short node that stores `length` bytes of its name.
@@ -79,9 +76,9 @@ struct NameNode: Equatable {
         return node
     }
 
-    /// A name for the tree, as short as it can be.
+    /// Allocates a tree node, sharing its suffix with an ancestor if possible.
     ///
-    /// - Parameter above: the node above; nil for a name that others end with.
+    /// - Parameter above: The parent node, or nil to store the full name so that descendants can share it.
     static func make(_ name: NewName, number: UInt32, below above: NameNode?, _ pages: NamePages) -> NameNode {
         let end = above.map { $0.isShort ? $0.end : $0 }
         let own = name.length - (end?.nameLength ?? 0)
@@ -92,7 +89,7 @@ struct NameNode: Equatable {
         return node
     }
 
-    /// Writes what stands before the name's octets.
+    /// Writes the header.
     func fill(hash: UInt64, number: UInt32, length: Int) {
         unsafe block.store(hash, at: Offset.hashOrSuffix)
         unsafe block.store(number, at: Offset.number)
@@ -101,7 +98,7 @@ struct NameNode: Equatable {
 
     /// The head of the answer list.
     ///
-    /// SAFETY: names begin at addresses that 8 divides, in zeroed memory, which is a valid `Atomic<UInt>` of 0.
+    /// SAFETY: nodes are 8-byte aligned and zero-initialized, and zeroed memory is a valid `Atomic<UInt>`.
     @inline(__always)
     private var answersWord: UnsafeMutablePointer<Atomic<UInt>> {
         unsafe block.pointer(at: Offset.answers, count: MemoryLayout<UInt>.size).assumingMemoryBound(
@@ -114,16 +111,16 @@ struct NameNode: Equatable {
 
     private func setAnswers(_ address: UInt) { unsafe answersWord.pointee.store(address, ordering: .releasing) }
 
-    /// Of one that is not short: for others `NameTable.hash(of:)`.
+    /// The name's hash. Not valid for short nodes; use `NameTable.hash(of:)` for those.
     @inline(__always) var hash: UInt64 { unsafe block.load(Offset.hashOrSuffix, as: UInt64.self) }
     @inline(__always) var isShort: Bool { flags & Flag.short != 0 }
-    /// What a short name ends with.
+    /// The node that holds a short name's suffix.
     @inline(__always) var end: NameNode { unsafe NameNode(address: block.load(Offset.hashOrSuffix, as: UInt.self)) }
-    /// The name's place with its owner: the tree's node, or the zone's records.
+    /// The name's index in its owner: the tree or the zone.
     @inline(__always) var number: UInt32 { unsafe block.load(Offset.number, as: UInt32.self) }
     @inline(__always) var flags: UInt16 { unsafe block.load(Offset.flags, as: UInt16.self) }
     @inline(__always) var nameLength: Int { unsafe Int(block.load(Offset.nameLength, as: UInt16.self)) }
-    /// Octets of the name that stand here.
+    /// The number of name bytes stored in this node.
     @inline(__always) private var ownLength: Int { isShort ? nameLength &- end.nameLength : nameLength }
 
     /// The part of the name that this node stores.
@@ -138,15 +135,15 @@ struct NameNode: Equatable {
         append(to: &name)
         return name
     }
-    /// The same without an array of its own.
+    /// Appends the full name to `bytes`.
     func append(to bytes: inout [UInt8]) {
-        // SAFETY: the block has as many octets there.
+        // SAFETY: the block stores `ownLength` bytes there.
         let own = unsafe UnsafeRawBufferPointer(start: ownBytes, count: ownLength)
         unsafe bytes.append(contentsOf: own)
         if isShort { end.append(to: &bytes) }
     }
 
-    /// Writes the name and 16 zeros behind it.
+    /// Writes the full name followed by 16 zeros.
     func write(to octets: UnsafeMutableRawPointer) {
         let own = ownLength
         unsafe octets.copyMemory(from: ownBytes, byteCount: own)
@@ -154,7 +151,7 @@ struct NameNode: Equatable {
         unsafe (octets + own).initializeMemory(as: UInt8.self, repeating: 0, count: Self.slack)
     }
 
-    /// Whether these are its octets: as many as it has, with 16 zeros behind them.
+    /// Whether the node's name equals `name`, which must have the same length and be followed by 16 zeros.
     @inline(__always)
     func isSpelled(_ name: UnsafeRawPointer) -> Bool {
         let octets = unsafe ownBytes
@@ -171,24 +168,24 @@ struct NameNode: Equatable {
     var isGiven: Bool { flags & Flag.given != 0 }
     var isHost: Bool { flags & Flag.host != 0 }
 
-    /// Whether another name is this one behind one label.
+    /// Whether this name is the parent of `other`.
     func isParent(of other: NewName) -> Bool {
         let start = 1 + Int(other.octets[0])
         guard nameLength + start == other.length else { return false }
-        // SAFETY: as many octets and their zeros are there.
+        // SAFETY: the lengths match, and `other` includes its zero padding.
         return unsafe other.octets.withUnsafeBytes { unsafe isSpelled($0.baseAddress.unsafelyUnwrapped + start) }
     }
 
-    // Only before a reader can see the name.
+    // Call these setters only before a reader can see the node.
 
     func set(number: UInt32) { unsafe block.store(number, at: Offset.number) }
     func set(flag: UInt16) { unsafe block.store(flags | flag, at: Offset.flags) }
 
-    // MARK: the writer, under the view's lock
+    // MARK: Writing, under the view's lock
 
-    /// Takes all answers away; readers that have found them may go on reading. Returns how many there were.
+    /// Retires all responses and returns their number. Readers that already found one can still use it.
     ///
-    /// - Parameter renewed: comes in their place, when there are any. From here on the block is the list's.
+    /// - Parameter renewed: A response that replaces them, if there were any. The list takes ownership of it.
     @discardableResult
     func dropAnswers(
         _ retired: inout RetiredBlocks, _ epochs: Epochs, renewed: AnswerBlock? = nil
@@ -209,12 +206,12 @@ struct NameNode: Equatable {
         return count
     }
 
-    /// Takes away the answer for one type.
+    /// Retires the response for one type.
     func dropAnswer(_ type: RRType, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         replace(type, by: nil, &retired, epochs)
     }
 
-    /// Publishes an answer in place of an older one of the same type. From here on the block is the list's.
+    /// Publishes a response, replacing any of the same type. The list takes ownership of the block.
     func publish(_ answer: AnswerBlock, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         replace(RRType(rawValue: answer.type), by: answer, &retired, epochs)
     }
@@ -235,7 +232,7 @@ struct NameNode: Equatable {
             answer?.setNext(answers)
             return setAnswers(answer?.address ?? answers)
         }
-        // Blocks are immutable once published, so the others are copied behind the new one.
+        // Published blocks are immutable, so copy the others to relink them.
         var next: UInt = 0
         for old in keep.reversed() {
             let copy = old.copy(next: next)
@@ -247,7 +244,7 @@ struct NameNode: Equatable {
         setAnswers(answer?.address ?? next)
     }
 
-    /// Frees the answers of a name that no reader can reach any more.
+    /// Frees the responses of a name that no reader can reach any more.
     func freeAnswers(_ memory: AnswerMemory) {
         var address = answers
         setAnswers(0)
@@ -259,7 +256,7 @@ struct NameNode: Equatable {
         }
     }
 
-    /// The answer that was made from a `SoleRegistration`, if there is one. Under the view's lock.
+    /// The `SoleRegistration` response, if there is one. Requires the view's lock.
     var soleAnswer: AnswerBlock? {
         var address = answers
         while address != 0 {
@@ -270,12 +267,12 @@ struct NameNode: Equatable {
         return nil
     }
 
-    /// Its answers, one after the other. Under the view's lock.
+    /// All cached responses of this name. Requires the view's lock.
     var answerList: [AnswerBlock] {
         sequence(first: answers) { unsafe AnswerBlock(address: $0).next }.prefix { $0 != 0 }
             .map { unsafe AnswerBlock(address: $0) }
     }
 
-    /// Octets of its answers, counted one by one.
+    /// The total size of this name's responses in bytes.
     var answerOctets: Int { answerList.reduce(0) { $0 + $1.octets } }
 }

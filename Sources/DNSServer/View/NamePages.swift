@@ -1,38 +1,37 @@
 import CDatagram
 import Glibc
 
-/// Memory for the names of registrations, most of which have two: blocks of one size lie side by side in a page,
-/// without the 8 octets and the rounding to 16 that malloc has for each.
+/// A slab allocator for the tree's name nodes. Each page holds blocks of one size, which avoids malloc's 8-byte header
+/// and 16-byte rounding. Most registrations have two nodes.
 ///
-/// Blocks that were freed are used again first, and a page that has none any more is given back to the system.
-///
-/// SAFETY: the invariants of this file:
-/// - One thread at a time uses it: who holds the lock of the view.
-/// - A page begins at a multiple of its size, so that a block's address tells its page.
+/// Freed blocks are reused first, and empty pages are returned to the system.
+/// SAFETY:
+/// - It is used only under the view's lock.
+/// - A page is aligned to its size, so a block's address identifies its page.
 /// - A page has a header (`Page.Offset`) and then its blocks. A free block starts with the offset of the next one.
-/// - A block has one owner, who frees it once: `RetiredBlocks`, when no reader can see it.
+/// - Each block is freed exactly once, by `RetiredBlocks`, when no reader can see it.
 @safe
 final class NamePages: @unchecked Sendable {
-    /// What stands before a name, three labels of 255 octets that only the tree has (`TreeLabel`), and a domain.
+    /// Room for a node header, three 255-byte tree labels (`TreeLabel`) and a domain.
     static let largestBlock = NameNode.Offset.name + 4 * 256
     private static let pageSize = 1 << 16
     private static let regionSize = 1 << 20
     private static let headerSize = 32
-    /// Empty pages that keep their memory, so that a name that comes and goes costs no page each time.
+    /// The number of empty pages that stay resident, so that a flapping name does not map and release a page each time.
     private static let sparesMax = 4
 
-    /// By size, in 8 octets, the first page with room.
+    /// The first page with free room for each block size, indexed by the size divided by 8.
     private var open = [UInt](repeating: 0, count: largestBlock / 8 + 1)
     private var spares: [UInt] = []
-    /// Empty pages without memory.
+    /// Empty pages whose memory has been returned to the system.
     private var empty: [UInt] = []
     private var regions: [UInt] = []
-    /// Whether AddressSanitizer is to see each block by itself.
+    /// Whether AddressSanitizer is active. Blocks then come from malloc so that it can track each one.
     private let isWatched = cdatagram_has_address_sanitizer() != 0
 
     deinit { for region in regions { unsafe RawBlock(allocatedAt: region).free() } }
 
-    /// Zeroed memory of `size` octets, at most `largestBlock`, at a multiple of 8.
+    /// Allocates `size` zeroed, 8-byte aligned bytes. `size` must not exceed `largestBlock`.
     func allocate(_ size: Int) -> RawBlock {
         if isWatched { return unsafe .allocate(size) }
         let size = (size + 7) & ~7
@@ -51,12 +50,12 @@ final class NamePages: @unchecked Sendable {
         guard page.used == 0 else { return }
         close(page)
         guard spares.count == Self.sparesMax else { return unsafe spares.append(page.block.address) }
-        // SAFETY: the whole page is ours, and nothing in it is in use; it reads as zeros from now on.
+        // SAFETY: we own the whole page and none of it is in use. It reads as zeros from now on.
         _ = unsafe madvise(page.block.pointer(at: 0, count: Self.pageSize), Self.pageSize, MADV_DONTNEED)
         unsafe empty.append(page.block.address)
     }
 
-    // MARK: pages
+    // MARK: Pages
 
     @safe
     private struct Page {
@@ -98,7 +97,7 @@ final class NamePages: @unchecked Sendable {
             unsafe block.store(UInt32(size), at: Offset.blockSize)
         }
 
-        /// A block that nobody has; only where there is room.
+        /// Returns a free block. The page must have room.
         func take() -> RawBlock {
             unsafe block.store(used + 1, at: Offset.usedCount)
             let place = firstFree == 0 ? unused : firstFree
@@ -145,7 +144,7 @@ final class NamePages: @unchecked Sendable {
         open[Int(page.size) / 8] = unsafe page.block.address
     }
 
-    /// Takes a page out of those that have room.
+    /// Removes a page from the list of pages with room.
     private func close(_ page: Page) {
         if page.next != 0 { Page(address: page.next).previous = page.previous }
         if page.previous != 0 {

@@ -8,12 +8,12 @@ import Synchronization
 /// User-space addresses fit in 48 bits on the platforms regdns supports (x86-64 and AArch64 Linux without LVA hints).
 @safe
 final class NameTable: @unchecked Sendable {
-    /// Slots: word 0 of the array block is the mask, words from 1 on are slots.
+    /// The address of the slot array. Its first word is the mask, followed by the slots.
     private let array: Atomic<UInt>
     private let seed: UInt64
-    /// Of the answers at its names, and at those of zones that are found by its hashes.
+    /// The memory accounting for responses in this table and in the zones that share its hashes.
     let answers: AnswerMemory
-    // The writer's own.
+    // Used only by the writer.
     private var used = 0
     private var removed = 0
 
@@ -37,7 +37,7 @@ final class NameTable: @unchecked Sendable {
     @inline(__always)
     private var current: RawBlock { unsafe RawBlock(allocatedAt: array.load(ordering: .acquiring)) }
 
-    /// An empty array; the number of slots is a power of two.
+    /// Allocates an empty array. `slots` must be a power of two.
     static func makeArray(slots: Int) -> RawBlock {
         let block = unsafe RawBlock.allocate(slotsOffset + slots * slotSize)
         unsafe block.store(UInt64(slots - 1), at: maskOffset)
@@ -54,7 +54,7 @@ final class NameTable: @unchecked Sendable {
     /// Hash of a name in exact wire form.
     func hash(_ name: [UInt8]) -> UInt64 { unsafe Self.withSlack(name) { unsafe hash($0, name.count) } }
 
-    /// Shows a copy of a name that has the zeros behind it which hashing and comparing need.
+    /// Calls `body` with a copy of the name that has the zero padding needed for hashing and comparing.
     private static func withSlack<Value>(_ name: [UInt8], _ body: (UnsafeRawPointer) -> Value) -> Value {
         unsafe withUnsafeTemporaryAllocation(byteCount: name.count + NameNode.slack, alignment: 16) { copy in
             unsafe copy.copyBytes(from: name)
@@ -65,23 +65,23 @@ final class NameTable: @unchecked Sendable {
         }
     }
 
-    /// Hash of `count` name octets at `name`, which has 16 zeros behind it.
+    /// Hashes the `count` bytes at `name`, which must be followed by 16 zeros.
     @inline(__always)
     func hash(_ name: UnsafeRawPointer, _ count: Int) -> UInt64 { unsafe NameHash.hash(name, count, seed) }
 
-    /// Writes a folded copy of a name, with zeros behind it, and returns its hash: see `NameHash`.
+    /// Writes a lowercased, zero-padded copy of a name and returns its hash. See `NameHash`.
     @inline(__always)
     func fold(_ name: UnsafeRawPointer, _ count: Int, to target: UnsafeMutableRawPointer) -> UInt64 {
         unsafe NameHash.fold(name, count, to: target, seed)
     }
 
-    /// The node of a name, whose bytes at `name` have 16 zeros behind them. Readers: inside an epoch.
+    /// Finds the node for `name`, which must be followed by 16 zeros. Readers must be inside an epoch.
     @inline(__always)
     func find(_ name: UnsafeRawPointer, _ count: Int, _ hash: UInt64) -> NameNode? {
         unsafe Self.find(name, count, hash, in: current)
     }
 
-    /// The same in a given array of slots.
+    /// Finds a name in the given slot array.
     @inline(__always)
     static func find(_ name: UnsafeRawPointer, _ count: Int, _ hash: UInt64, in array: RawBlock) -> NameNode? {
         let mask = unsafe array.load(Self.maskOffset, as: UInt64.self)
@@ -97,20 +97,20 @@ final class NameTable: @unchecked Sendable {
         }
     }
 
-    /// The node that has a name already.
+    /// Finds the existing node for a name, if any.
     func find(_ name: NewName) -> NameNode? {
-        // SAFETY: the name has the zeros behind it.
+        // SAFETY: `NewName` includes the zero padding.
         unsafe name.octets.withUnsafeBytes { octets in
             unsafe find(octets.baseAddress.unsafelyUnwrapped, name.length, name.hash)
         }
     }
 
-    /// Hash of the name of a node.
+    /// Returns the hash of a node's full name.
     private func hash(of node: NameNode) -> UInt64 {
         guard node.isShort else { return node.hash }
         let count = node.nameLength + NameNode.slack
         return unsafe withUnsafeTemporaryAllocation(byteCount: count, alignment: 16) { octets in
-            // SAFETY: the allocation has just the name and the zeros behind it.
+            // SAFETY: the allocation has room for exactly the name and its padding.
             let name = unsafe octets.baseAddress.unsafelyUnwrapped
             unsafe node.write(to: name)
             return unsafe hash(UnsafeRawPointer(name), node.nameLength)
@@ -119,19 +119,19 @@ final class NameTable: @unchecked Sendable {
 
     func find(_ name: [UInt8]) -> NameNode? { unsafe find(name, in: current) }
 
-    /// The same in a given array of slots, filled with hashes of this table.
+    /// Finds a name in a slot array that was built with this table's hashes.
     func find(_ name: [UInt8], in array: RawBlock) -> NameNode? {
         unsafe Self.withSlack(name) { unsafe Self.find($0, name.count, hash($0, name.count), in: array) }
     }
 
-    /// Asks for the cache line of a name's first slot.
+    /// Returns the address of a hash's first slot, for prefetching.
     @inline(__always)
     func prefetchAddress(_ hash: UInt64) -> UnsafeRawPointer {
         let array = unsafe current
         return unsafe UnsafeRawPointer(Self.slot(array, hash & array.load(Self.maskOffset, as: UInt64.self)))
     }
 
-    /// The address in a name's first slot, 0 when it holds none: the second step of looking ahead.
+    /// Returns the node address in a hash's first slot, or 0 if it has none. This is the second prefetching step.
     @inline(__always)
     func firstCandidate(_ hash: UInt64) -> UInt {
         let array = unsafe current
@@ -140,7 +140,7 @@ final class NameTable: @unchecked Sendable {
         return word > Self.tombstone ? UInt(word & Self.addressMask) : 0
     }
 
-    /// All names; while nobody changes them.
+    /// Calls `body` for each name. The table must not change meanwhile.
     func forEach(_ body: (NameNode) -> Void) {
         let block = unsafe current
         for index in unsafe 0...block.load(Self.maskOffset, as: UInt64.self) {
@@ -149,9 +149,9 @@ final class NameTable: @unchecked Sendable {
         }
     }
 
-    // MARK: the writer, under the view's lock
+    // MARK: Writing, under the view's lock
 
-    /// - Parameter hash: of the node's name.
+    /// - Parameter hash: The hash of the node's name.
     func insert(_ node: NameNode, _ hash: UInt64, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         let slots = slots
         if (used + removed + 1) * 10 > slots * 6 {
@@ -161,7 +161,7 @@ final class NameTable: @unchecked Sendable {
         used += 1
     }
 
-    /// Makes room for names that are to come.
+    /// Reserves capacity for `count` more names.
     func reserve(_ count: Int, _ retired: inout RetiredBlocks, _ epochs: Epochs) {
         var wanted = slots
         while (used + count) * 10 > wanted * 6 { wanted *= 2 }
@@ -186,7 +186,7 @@ final class NameTable: @unchecked Sendable {
         unsafe slot(block, index).pointee.store(word, ordering: .releasing)
     }
 
-    /// Puts a name into an array that has an empty slot to spare.
+    /// Inserts a node into an array, which must have an empty slot left afterwards.
     static func place(_ node: NameNode, _ hash: UInt64, in array: RawBlock) {
         unsafe place((hash & ~addressMask) | UInt64(node.address), hash, array)
     }

@@ -1,10 +1,10 @@
 import RegistryStore
 
-/// A change of the registry with the names and addresses that it concerns. To work these out takes longer than the
-/// change of the tree, and needs no lock.
+/// A registry change with its affected names and addresses precomputed. That takes longer than updating the tree and
+/// needs no lock.
 struct NamedChange {
     let change: Change
-    /// Those of the entry that was there, and of the one that is there now.
+    /// The names of the previous and of the current entry.
     let before, after: [[UInt8]]
     let addressBefore, addressAfter: ServiceHost?
     let keepsRecords: Bool
@@ -37,7 +37,7 @@ struct NamedChange {
 
     private static func isPlainKey(_ entry: Entry) -> Bool { entry.instance == nil && entry.host != nil }
 
-    /// Whether the same names and the same address lead to it before and after.
+    /// Whether the change is an update that leaves the entry's names and address the same.
     var isInPlace: Bool {
         change.previous != nil && change.current != nil && before == after && addressBefore == addressAfter
     }

@@ -1,7 +1,6 @@
 import DNSWire
 
-/// The SOA of one zone as it is written into negative answers, with the places to patch.
-///
+/// A zone's SOA record, encoded for negative responses, with the offsets to patch per query.
 /// SAFETY: `make` sizes the block for its body. The `ServedZone` owns the template and outlives all its readers.
 @safe
 struct NegativeTemplate {
@@ -20,7 +19,7 @@ struct NegativeTemplate {
         static var body: Int { 16 }
     }
 
-    /// Names are in wire form; a `serial` of nil means the hour (SkyDNS).
+    /// Names are in wire format. A nil `serial` means the current hour in Unix time, as in SkyDNS.
     static func make(
         apex: [UInt8], mname: [UInt8], rname: [UInt8], serial: UInt32?, timers: (UInt32, UInt32, UInt32, UInt32),
         ttl: UInt32

@@ -1,10 +1,10 @@
 import DNSWire
 import RegistryStore
 
-/// Most answers are composed because registrations come, go and change, and most of these are plain. Theirs are written
-/// here in one go, at a tenth of the price of `find` and `compose`, which come to the same records.
+/// A fast path for composing responses of plain registrations (`PlainMember`), which are the common case. It produces
+/// the same records as `find` and `compose` at a tenth of the cost.
 extension Resolver {
-    /// The answer to a question for the addresses or services of plain registrations; nil: it has to be found.
+    /// Returns the A or SRV response for a name with only plain registrations, or nil if the general path is needed.
     func plainAnswer(_ lookup: inout Lookup) -> Resolution? {
         guard lookup.type == .a || lookup.type == .srv, lookup.notes == nil, lookup.tenant != nil,
             let place = plainPlace(lookup), let node = place.node,
@@ -30,13 +30,13 @@ extension Resolver {
         return .answer(answer, place: place)
     }
 
-    /// What is registered at a place, and for SRV records the names of all that.
+    /// Returns the plain registrations at `place` and, for SRV queries, their names.
     private func plainMembers(
         at place: Place, _ node: NameNode, _ lookup: inout Lookup
     ) -> (members: [PlainMember], names: [NameNode])? {
         let needsNames = lookup.type == .srv
         return look(&lookup) { tree in
-            // Changes wait for the look, so that their number is what the tree has seen.
+            // The read holds the lock, so the change count matches the tree.
             tree.plainMembers(below: node, isWildcard: place.isWildcard, changes: view.changeCount).map {
                 ($0, needsNames ? tree.names(of: $0) : [])
             }
@@ -45,7 +45,7 @@ extension Resolver {
 
     private static let questionOffset = 12
 
-    /// Where the registrations are that alone decide what there is at a name; nil: something else may, too.
+    /// Returns the location of the registrations if they alone determine the response, and nil otherwise.
     private func plainPlace(_ lookup: Lookup) -> Place? {
         let name = lookup.question
         guard let zone = zone(of: name).flatMap({ zones.zones[$0] }), zone.authority.isDomain,
@@ -54,7 +54,7 @@ extension Resolver {
         let isWildcard = Self.isWildcard(name, 0)
         var label = isWildcard ? 1 + Int(name[0]) : 0
         while name[label] != 0 {
-            // Labels that mean more than themselves.
+            // Virtual names and inner wildcards need the general path.
             guard name[label + 1] != UInt8(ascii: "_"), !Self.isWildcard(name, label) else { return nil }
             label += 1 + Int(name[label])
         }
@@ -63,7 +63,7 @@ extension Resolver {
         return node(of: above).map { Place(node: $0, isWildcard: true) }
     }
 
-    /// Whether the label that begins there is a wildcard.
+    /// Whether the label at offset `start` is a wildcard.
     private static func isWildcard(_ name: [UInt8], _ start: Int) -> Bool {
         switch name[start] {
         case 1: name[start + 1] == UInt8(ascii: "*")
@@ -72,7 +72,8 @@ extension Resolver {
         }
     }
 
-    /// SRV records with the addresses of their targets. False when they are not of one priority, or too many.
+    /// Writes SRV records and their targets' addresses. Returns false if the priorities differ or the records don't
+    /// fit.
     private func write(
         services members: [PlainMember], _ targets: [NameNode], owner: [UInt8], to writer: inout BodyWriter
     ) -> Bool {
@@ -81,7 +82,7 @@ extension Resolver {
         guard targets.count == members.count, members.allSatisfy({ $0.priority == priority }) else { return false }
         var weights = SRVWeights()
         for member in members { weights.add(Int(member.weight), isExplicit: member.hasExplicitWeight) }
-        /// Where the targets stand.
+        /// The message offsets of the targets.
         var offsets: [Int] = []
         offsets.reserveCapacity(members.count)
         for (member, target) in zip(members, targets) {
@@ -101,7 +102,7 @@ extension Resolver {
             writer.end(rdata: start)
             guard writer.body.count <= BodyWriter.octetsMax else { return false }
         }
-        // As `compose` has them: pointers reach only so far, and addresses are there as a whole or not at all.
+        // As in `compose`, pointers have a limited range, and the additional section is complete or absent.
         let reaches = writer.messageBytes <= 0x4000
         for (number, (member, offset)) in zip(members, offsets).enumerated() {
             let owner = reaches ? [] : names.hostName(of: targets[number].name) ?? []

@@ -1,11 +1,11 @@
 import DNSWire
 import RegistryStore
 
-/// A registration that is an IPv4 address with a port, at a name of its own.
+/// A registration with just an IPv4 address, a port and SRV parameters, which is alone at its name.
 struct PlainMember: Hashable, Sendable {
-    /// The name's place in the tree.
+    /// The name's index in the tree.
     fileprivate let place: ViewTree.Index
-    /// Not 0.
+    /// Never 0.
     let address: UInt32
     let ttl: UInt32
     let deadlineSlot: UInt32
@@ -14,7 +14,7 @@ struct PlainMember: Hashable, Sendable {
     let weight: UInt16
     let hasExplicitWeight: Bool
 
-    /// nil when the registration says anything else that an answer may depend on.
+    /// Returns nil if the registration has other data that can affect a response.
     init?(_ entry: Entry, at place: ViewTree.Index) {
         guard let registration = entry.registration, case .ipv4(let address) = registration.host, address != 0,
             registration.text.isEmpty, registration.group.isEmpty, registration.targetStrip == 0,
@@ -32,27 +32,28 @@ struct PlainMember: Hashable, Sendable {
     }
 }
 
-/// What names with many plain registrations had when they were last looked at, and where something has changed since.
-/// So an answer about a large service costs a look at the few that have changed: to look up the others one by one takes
-/// several times as long as all the rest of it.
+/// Caches the member lists of large services, along with the nodes that have changed since.
+///
+/// Recomposing a response then visits only the changed nodes. Reading all members again would take several times as
+/// long as the rest of composing.
 struct KnownMembers {
-    /// A place at or below a name where something has changed.
+    /// A changed node at or below a cached name.
     fileprivate struct ChangedPlace {
         let place: ViewTree.Index
-        /// Registrations came or went there, and maybe the name with them.
+        /// Whether registrations were added or removed there, possibly along with the node itself.
         var hasMoved: Bool
     }
 
     fileprivate struct Members {
-        /// In the order of the tree.
+        /// The members in tree order.
         var members: [PlainMember] = []
-        /// How many changes the view had seen.
+        /// The view's change count when the list was last updated.
         var changes: UInt64 = 0
-        /// Each place once; nil: they were too many.
+        /// The distinct changed nodes, or nil if there were too many to track.
         var changed: [ChangedPlace]?
 
         mutating func note(_ place: ViewTree.Index, hasMoved: Bool) {
-            // Changed where it is: no other reference to the list may be held here.
+            // Mutate in place. Another reference to the array would force a copy.
             guard let count = changed?.count else { return }
             if let known = changed?.firstIndex(where: { $0.place == place }) {
                 if hasMoved { changed?[known].hasMoved = true }
@@ -64,11 +65,11 @@ struct KnownMembers {
         }
     }
 
-    /// Smaller sets are not worth it.
+    /// The smallest set that is worth caching.
     private static let least = 8
-    /// Members of all names, 28 octets each. One more, and those of all others are forgotten.
+    /// The limit on cached members across all names, at 28 bytes each. Exceeding it clears the other lists.
     static let most = 262_144
-    /// Changed places of one name. After more all its names are looked at: once for so many changes, that costs little.
+    /// The limit on tracked changes per name. Beyond it the whole subtree is rescanned, which is cheap when amortized.
     fileprivate static let mostChanged = 32
 
     private var names: [ViewTree.Index: Members] = [:]
@@ -76,7 +77,7 @@ struct KnownMembers {
 
     fileprivate subscript(top: ViewTree.Index) -> Members { names[top] ?? Members() }
 
-    /// Notes a change at a place, for a name at or above it.
+    /// Records a change at `place` for the list of `top`, which is at or above it.
     mutating func note(_ place: ViewTree.Index, for top: ViewTree.Index, hasMoved: Bool) {
         if count > 0 { names[top]?.note(place, hasMoved: hasMoved) }
     }
@@ -91,12 +92,11 @@ struct KnownMembers {
         names[top] = Members(members: members, changes: changes, changed: [])
     }
 
-    /// Puts others in the place of some members, or takes these out, from the last one to the first; `new` come in
-    /// front. Returns all.
+    /// Replaces or removes members from last to first, prepends `new`, and returns the updated list.
     fileprivate mutating func update(
         _ top: ViewTree.Index, _ updates: [MemberUpdate], new: [PlainMember], changes: UInt64
     ) -> [PlainMember] {
-        // Changed where they are: only a reader that still composes may have another reference to the list.
+        // Mutate in place. Only a reader that is still composing can hold another reference to the array.
         func change(_ known: inout Members) -> [PlainMember] {
             for update in updates.reversed() {
                 if let member = update.member {
@@ -115,17 +115,17 @@ struct KnownMembers {
     }
 }
 
-/// What becomes of a known member; nil: it is there no more.
+/// The replacement for a cached member. A nil `member` removes it.
 private struct MemberUpdate {
     let position: Int
     let member: PlainMember?
 }
 
 extension ViewTree {
-    /// The registrations at and below a node when all of them are plain, and have addresses of their own. A wildcard
-    /// is answered with those below, and with those at the node when there are no others.
+    /// Returns the registrations at and below a node if all are plain and have distinct addresses. A wildcard matches
+    /// those below the node, or those at the node if it has no children.
     ///
-    /// - Parameter changes: how many changes the view has seen.
+    /// - Parameter changes: The view's change count.
     mutating func plainMembers(below node: NameNode, isWildcard: Bool, changes: UInt64) -> [PlainMember]? {
         guard let top = index(of: node), scope(of: node, at: top).hidden == .nothing else { return nil }
         if isWildcard, !self[top].leaf.isEmpty, firstChild(of: top) != Self.none { return nil }
@@ -141,23 +141,24 @@ extension ViewTree {
         return members
     }
 
-    /// The names of members, which stay theirs as long as the reader's epoch. Under the same hold of the lock.
+    /// Returns the members' name nodes, which are valid for the reader's epoch. Call this without releasing the lock
+    /// after `plainMembers`.
     func names(of members: [PlainMember]) -> [NameNode] { members.compactMap { self[$0.place].published } }
 
-    // MARK: by what has changed
+    // MARK: Incremental updates
 
     private enum Followed {
         case members([PlainMember])
-        /// Not all are plain, or two have one address.
+        /// Some registration is not plain, or two share an address.
         case others
-        /// What has changed does not tell.
+        /// The tracked changes are not enough, so a full scan is needed.
         case unsure
     }
 
-    /// The members of a name from those that are known and the places that have changed since.
+    /// Computes a name's members from the cached list and the nodes that have changed since.
     ///
-    /// Names are put in front of their siblings, and never change their order. So those that came are the first ones,
-    /// and what is found is all there is, in the order of the tree, when there are as many as there should be.
+    /// New nodes are inserted before their siblings and never reordered, so they are the first children. If the
+    /// resulting count matches `count`, the list is complete and in tree order.
     private mutating func follow(below top: Index, count: Int, changes: UInt64) -> Followed {
         guard let changed = known[top].changed else { return .unsure }
         if changed.isEmpty {
@@ -167,7 +168,7 @@ extension ViewTree {
         steps += changed.count
         var renewed: [PlainMember] = []
         for each in changed where !each.hasMoved {
-            // Without a registration: a name above others that leads there under another name now.
+            // A node without a registration is an inner node whose derived name changed.
             guard case .one(let entry) = self[each.place].leaf else { continue }
             guard let member = PlainMember(entry, at: each.place) else { return .others }
             renewed.append(member)
@@ -189,8 +190,8 @@ extension ViewTree {
         return .members(known.update(top, updates, new: new, changes: changes))
     }
 
-    /// What becomes of members whose places have changed; nil when another one has an address of those that are renewed
-    /// or new.
+    /// Returns the updates for members whose nodes have changed, or nil if an unchanged member has the address of a
+    /// renewed or new one.
     private static func updates(
         of members: [PlainMember], _ changed: [KnownMembers.ChangedPlace], _ renewed: [PlainMember],
         _ new: [PlainMember]
@@ -200,7 +201,7 @@ extension ViewTree {
         var updates: [MemberUpdate] = []
         for position in members.indices {
             let (place, address) = (members[position].place, members[position].address)
-            // Most are neither.
+            // Most members match neither filter.
             guard places & bit(place) | addresses & bit(address) != 0 else { continue }
             if changed.contains(where: { $0.place == place }) {
                 updates.append(MemberUpdate(position: position, member: renewed.first { $0.place == place }))
@@ -213,13 +214,13 @@ extension ViewTree {
         return updates
     }
 
-    /// One of 64 bits for a number, so that most of the numbers that are not in a short list are not looked for.
+    /// Maps a number to one bit of a 64-bit filter, which avoids most list searches.
     private static func bit(_ number: UInt32) -> UInt64 { 1 << UInt64(number & 63) }
 
-    // MARK: by all names
+    // MARK: Full scan
 
-    /// The members of a name, in the order of the tree; nil when one is not plain. All names are looked at, and the
-    /// registrations of those that have changed.
+    /// Returns a name's members in tree order, or nil if any is not plain. Visits every node but reads only the
+    /// registrations that have changed.
     private mutating func lookUp(below top: Index, count: Int, _ known: KnownMembers.Members) -> [PlainMember]? {
         var nextKnown = 0
         var members: [PlainMember] = []
@@ -253,15 +254,15 @@ extension ViewTree {
         return members
     }
 
-    /// Whether a place has another name since then, or none, or what is registered there or below has changed.
+    /// Whether a node has been replaced, removed or modified (including below it) since change count `changes`.
     private func hasChanged(_ place: Index, since changes: UInt64) -> Bool {
         self[place].changed > changes || self[place].published == nil
     }
 
-    /// Whether no two have one address.
+    /// Whether all members have different addresses.
     private static func areDistinct(_ members: [PlainMember]) -> Bool {
         guard members.count > 1 else { return true }
-        // Open addressing, at most half full; 0 is a free place.
+        // Open addressing, at most half full. 0 marks an empty slot.
         let bits = Int.bitWidth - members.count.leadingZeroBitCount + 1
         var places = [UInt32](repeating: 0, count: 1 << bits)
         for member in members {
@@ -277,6 +278,6 @@ extension ViewTree {
 }
 
 extension PlainMember {
-    /// Whether it is registered at a name itself, and not below it.
+    /// Whether the member is registered exactly at `name`, not below it or through a derived name.
     func isAt(_ name: NameNode) -> Bool { place == name.number && !name.isGiven }
 }

@@ -1,22 +1,22 @@
-/// The names of registrations, as the hot path finds them: without the view's lock, inside an epoch, or under the lock.
+/// Looks up registered names. Use it inside an epoch or under the view's lock.
 struct RegisteredNames: Sendable {
     let table: NameTable
     let made: MadeNames
 
-    /// A name for the tree; on any thread.
+    /// Prepares a name for insertion into the tree. Thread-safe.
     func make(_ name: [UInt8]) -> NewName {
         NewName(name, hash: table.hash(name), kind: made.kind(of: name))
     }
 
-    /// What answers at a name: its bearer, or who was given it.
+    /// Returns the node for a name, whether exact or derived.
     func node(of name: [UInt8]) -> NameNode? { table.find(name) }
 
-    /// The node whose own name it is.
+    /// Returns the node that has exactly this name, ignoring derived names.
     func bearer(of name: [UInt8]) -> NameNode? { table.find(name).flatMap { $0.isGiven ? nil : $0 } }
 
     private func leads(_ name: [UInt8], to bearer: NameNode) -> Bool { table.find(name)?.number == bearer.number }
 
-    /// A name of the tree as a host name that leads to its node; nil when there is none.
+    /// Returns a host name that resolves to the node of a tree name, or nil if there is none.
     func hostName(of name: [UInt8]) -> [UInt8]? {
         let kind = made.kind(of: name)
         guard kind != .host else { return name }
@@ -26,7 +26,8 @@ struct RegisteredNames: Sendable {
         return made.isAskable(name) ? name : nil
     }
 
-    /// The name by which clients ask for a node: with the DNS labels of original names, where it has that.
+    /// Returns the name that clients query for a tree name: its DNS label form if that resolves to the node, or else
+    /// its host name.
     func plainName(of name: [UInt8]) -> [UInt8]? {
         if made.kind(of: name) == .host { return name }
         if let plain = made.plain(name), let bearer = bearer(of: name), leads(plain, to: bearer) { return plain }
@@ -39,9 +40,9 @@ struct RegisteredNames: Sendable {
     }
 }
 
-/// A name that may not be in the tree yet.
+/// A name with its hash and kind, prepared for insertion into the tree.
 struct NewName: Sendable {
-    /// With the zeros behind them that comparing needs.
+    /// The name followed by the zero padding needed for comparison.
     let octets: [UInt8]
     let hash: UInt64
     let kind: MadeNames.Kind
@@ -54,7 +55,7 @@ struct NewName: Sendable {
         self.kind = kind
     }
 
-    /// Octets of the name.
+    /// The length of the name without padding.
     var length: Int { octets.count - NameNode.slack }
     var name: [UInt8] { Array(octets[..<length]) }
 }

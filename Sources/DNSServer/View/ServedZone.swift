@@ -1,24 +1,23 @@
 import DNSWire
 
-/// One zone as the view serves it: the names of its file and their records, indexed. Made beside what is served, and
-/// never changed; a file that was read again makes another one.
+/// An immutable, indexed zone as the view serves it. Reloading a file builds a new one.
 package final class ServedZone: Sendable {
-    /// What its SOA record says, and for how long.
+    /// The zone's SOA data and its kind.
     struct Authority: Sendable {
         let apex: [UInt8]
         let mname: [UInt8]
         let rname: [UInt8]
-        /// nil: the hour, as SkyDNS counts.
+        /// Nil means the current hour in Unix time, as in SkyDNS.
         let serial: UInt32?
         let timers: (UInt32, UInt32, UInt32, UInt32)
-        /// TTL of the SOA as an answer, and in the authority section.
+        /// The SOA's TTL in the answer section. `negativeTTL` applies in the authority section.
         let ttl: UInt32
         let negativeTTL: UInt32
-        /// The domain of the registrations, as opposed to a zone that only a file has.
+        /// Whether this is a registry domain, as opposed to a zone served only from a file.
         let isDomain: Bool
-        /// Whether names that the zone does not have are made by Consul's rules.
+        /// Whether missing names are synthesized by Consul's rules.
         var isConsul = false
-        /// False when the zone's file cannot be read: nobody knows what it has besides registrations.
+        /// False if the zone file could not be read, so that only the registrations are known.
         var isKnown = true
 
         /// Whether the zone can have names that neither its file nor the tree has.
@@ -29,10 +28,10 @@ package final class ServedZone: Sendable {
     struct RecordSet: Sendable {
         let type: RRType
         let ttl: UInt32
-        /// Where its data begins among the zone's.
+        /// The index of the set's first record in the zone.
         fileprivate let first: Int
         let count: Int
-        /// The name's next set; names have few.
+        /// The index of the name's next set. A linked list suffices because names have few types.
         fileprivate var next: Int
     }
 
@@ -41,19 +40,19 @@ package final class ServedZone: Sendable {
     let names: FixedNames
     /// Whether there are delegations or DNAMEs.
     let hasCuts: Bool
-    /// By the names' numbers, the first of their sets.
+    /// The index of each name's first set, by name number.
     private let firstSets: [Int]
     private let sets: [RecordSet]
-    /// Uncompressed data of all records, and where each ends.
+    /// The uncompressed RDATA of all records. `ends` holds the end offset of each.
     private let octets: [UInt8]
     private let ends: [Int]
 
     private static let none = -1
 
     /// - Parameters:
-    ///   - rrsets: what is stored besides the SOA record.
-    ///   - others: names that exist without records of their own.
-    ///   - table: the view's, for the hashes of names.
+    ///   - rrsets: All records except the SOA.
+    ///   - others: Names that exist without records of their own.
+    ///   - table: The view's table, whose hash function is used.
     init(_ authority: Authority, _ rrsets: [Zone.RRset] = [], others: [[UInt8]] = [], table: NameTable) {
         self.authority = authority
         template = NegativeTemplate.make(
@@ -97,7 +96,7 @@ package final class ServedZone: Sendable {
     // SAFETY: readers reach the template through a `ZoneTable`, which holds this zone.
     deinit { unsafe template.block.free() }
 
-    /// Adds a name with those between it and the apex, which exist without records. Returns its number.
+    /// Adds a name and the empty non-terminals between it and the apex. Returns the name's number.
     private static func add(
         _ name: [UInt8], apex: [UInt8], _ builder: inout FixedNames.Builder, _ firstSets: inout [Int]
     ) -> Int {
@@ -113,7 +112,7 @@ package final class ServedZone: Sendable {
         return Int(own.number)
     }
 
-    /// Notes at names what readers must know before they say that another one does not exist.
+    /// Sets the flags that readers check before they return NXDOMAIN for a name below.
     private func markNames(_ table: NameTable) {
         let hasOtherNames = authority.hasOtherNames
         names.forEach { node in
@@ -123,26 +122,26 @@ package final class ServedZone: Sendable {
             if hasOtherNames { node.set(flag: NameNode.Flag.unknown) }
             guard hasCuts else { return }
             let place = FileName(zone: self, node: node)
-            // Also a DNAME's own name, since those below it are looked for from here.
+            // Flag a DNAME's owner too, because it is the closest encloser of the names below it.
             if enclosers(of: place, table).contains(where: { $0.isCut(forLength: .max) }) {
                 node.set(flag: NameNode.Flag.delegated)
             }
         }
     }
 
-    /// A name and those above it, up to the apex.
+    /// Returns a name and its ancestors up to the apex.
     private func enclosers(of place: FileName, _ table: NameTable) -> some Sequence<FileName> {
         sequence(first: place) { $0.isApex ? nil : TreeName.parent(of: $0.node.name).flatMap { self.find($0, table) } }
     }
 
-    // MARK: reading, under the view's lock
+    // MARK: Reading
 
-    /// A name of this zone; `name` is folded.
+    /// Finds a lowercased name in this zone.
     func find(_ name: [UInt8], _ table: NameTable) -> FileName? {
         names.find(name, table).map { FileName(zone: self, node: $0) }
     }
 
-    /// The longest name of this zone that is `name` or above it: the apex at least.
+    /// Returns the longest name in this zone that is at or above `name`.
     func closestEncloser(_ name: [UInt8], _ table: NameTable) -> FileName? {
         var rest = name
         while rest.count >= authority.apex.count {
@@ -153,8 +152,8 @@ package final class ServedZone: Sendable {
         return nil
     }
 
-    /// The name where a folded name stops being answered from this zone's records: a delegation at or above it, or a
-    /// DNAME above it. The highest one counts: what is below a cut is not this zone's.
+    /// Returns the delegation at or above a lowercased name, or the DNAME above it. The highest one wins, because data
+    /// below a cut is occluded.
     func cut(above name: [UInt8], _ table: NameTable) -> FileName? {
         guard hasCuts, let place = closestEncloser(name, table), place.node.flags & NameNode.Flag.delegated != 0 else {
             return nil
@@ -179,30 +178,30 @@ package final class ServedZone: Sendable {
         return nil
     }
 
-    /// The data of record `number` of a set.
+    /// Returns the RDATA of record `number` of a set.
     func rdata(_ set: RecordSet, _ number: Int) -> [UInt8] {
         let place = set.first + number
         return Array(octets[(place == 0 ? 0 : ends[place - 1])..<ends[place]])
     }
 }
 
-/// A name in the file of a zone.
+/// An owner name in a zone file.
 struct FileName {
     let zone: ServedZone
     let node: NameNode
 
-    /// Its records of a type.
+    /// The name's RRset of a type.
     subscript(type: RRType) -> ServedZone.RecordSet? { zone.recordSet(node.number) { $0.type == type } }
 
     var isApex: Bool { node.nameLength == zone.authority.apex.count }
 
-    /// Whether it has NS records that hand it to other servers.
+    /// Whether the name has NS records and is not the apex.
     var isDelegation: Bool { !isApex && self[.ns] != nil }
 
-    /// Whether a name of so many octets, this one or one below, is answered elsewhere or under another name.
+    /// Whether this name delegates or redirects a name of `length` bytes at or below it.
     func isCut(forLength length: Int) -> Bool { isDelegation || (node.nameLength < length && self[.dname] != nil) }
 
-    /// False for a name that only has names below it.
+    /// False for an empty non-terminal.
     var hasRecords: Bool { isApex || zone.recordSet(node.number) { _ in true } != nil }
 
     /// The types of its records.

@@ -1,21 +1,21 @@
 import DNSWire
 import RegistryStore
 
-/// What a name has that one plain registration bears alone, as most names do: an IPv4 address with a port. Its answers
-/// for A and SRV are so much alike that one small block is kept for both, and either is written from that.
+/// The data of a name with exactly one plain registration, which is the common case. One small block serves both its A
+/// and its SRV response.
 struct SoleRegistration: Sendable {
     var address: UInt32
     var port: UInt16
-    /// As they are answered.
+    /// The priority as served, with the default applied. The same holds for `weight`.
     var priority: UInt16
     var weight: UInt16
-    /// The TTL without the lease, in seconds.
+    /// The TTL in seconds, before it is capped by the lease.
     var ttl: UInt32
     var deadlineSlot: UInt32
-    /// Octets of its name, which is the question's, and the target of its SRV record.
+    /// The length of the name, which is both the query name and the SRV target.
     var nameLength: Int
 
-    /// The same as records, for answers that have to be cut or marked.
+    /// Expands the registration into records, for responses that need truncation or a Stale Answer code.
     func composed(_ type: RRType, at name: [UInt8]) -> ComposedAnswer {
         var answer = ComposedAnswer(type: type)
         answer.answerCount = 1
@@ -56,9 +56,8 @@ extension SoleRegistration {
 }
 
 extension ViewTree {
-    /// The answer for a name's registration that has been put in the place of another one, where the name had such an
-    /// answer: so who asks for what changes finds it as fast as the rest. It holds as long as the one before, which
-    /// rests on the same zones.
+    /// Builds the replacement response for an updated registration, if its name had a `SoleRegistration` response. This
+    /// keeps frequently changing names on the fast path. It inherits the previous response's zone stamp.
     func renewedAnswer(at index: Index, _ entry: Entry) -> AnswerBlock? {
         guard let name = self[index].published else { return nil }
         guard let before = name.soleAnswer, members(of: index) == 1,
@@ -72,7 +71,8 @@ extension ViewTree {
 }
 
 extension Resolver {
-    /// The answer at a name of the tree that a single plain registration bears; nil for others.
+    /// Returns a `SoleRegistration` response if the name has exactly one plain registration of its own, and nil
+    /// otherwise.
     func soleAnswer(_ members: [PlainMember], at place: Place) -> ComposedAnswer? {
         guard members.count == 1, let member = members.first, !place.isWildcard, let name = place.node, name.isHost,
             member.isAt(name)

@@ -3,16 +3,16 @@ import NIOCore
 package import RegistryStore
 import Synchronization
 
-/// The stub zones of the registry: the keys below `stub.dns.<domain>`, followed as they change.
+/// Tracks the stub zones that are configured as registry keys below `stub.dns.<domain>`.
 ///
-/// `<any>.<zone>.stub.dns.<domain>` holds an address and a port (53 when 0); values with a name as host are ignored.
-/// Those of a tenant are for names of its own domains; those of the default namespace for names outside all domains,
-/// too, where these are asked by clients that may ask for its domains.
+/// `<any>.<zone>.stub.dns.<domain>` holds an address and a port (0 means 53). Values with a host name are ignored. A
+/// tenant's stub zones apply within its own domains. The default namespace's also apply outside all domains, for
+/// clients that may query its domains.
 package final class StubMatcher: RegistryObserver, Sendable {
     private struct State {
-        /// By tenant, zone name and key.
+        /// The server addresses by tenant, zone name and key.
         var servers: [Int: [OwnerName: [[UInt8]: SocketAddress]]] = [:]
-        /// By tenant.
+        /// The lookup table of each tenant.
         var tables: [Int: StubZones] = [:]
     }
 
@@ -26,21 +26,22 @@ package final class StubMatcher: RegistryObserver, Sendable {
         self.layout = layout
     }
 
-    /// Has others ask from now on: see `Domains.use`.
+    /// Updates the client restrictions. See `Domains.use`.
     func use(_ configuration: ViewConfiguration) { domains.use(configuration) }
 
     /// Whether there is any stub zone.
     @inline(__always)
     var isActive: Bool { active.load(ordering: .acquiring) }
 
-    /// The longest stub zone that holds a folded name in wire form, for who may ask for the name's domain.
+    /// Returns the closest stub zone for a lowercased name. The client must already be allowed to query the name's
+    /// domain.
     func zone(for name: [UInt8], client: ClientAddress) -> StubZone? {
         let owner = domains.owner(of: name)
         guard owner != nil || domains.clients.allow(client, Domains.defaultTenant) else { return nil }
         return zone(for: name, of: owner)
     }
 
-    /// The same for a tenant that asks why.
+    /// Returns the closest stub zone for a tenant that requests an explanation.
     func zone(for name: [UInt8], asking notes: AnswerNotes) -> StubZone? {
         guard isActive else { return nil }
         let owner = domains.owner(of: name)
@@ -72,7 +73,7 @@ package final class StubMatcher: RegistryObserver, Sendable {
         servers.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map(\.value)
     }
 
-    /// The zone that a tenant's key serves: its name without the first label and without `stub.dns.<domain>`.
+    /// Returns the zone that a key configures: its name without the first label and without `stub.dns.<domain>`.
     private func zone(ofKey key: [UInt8], _ tenant: Int) -> OwnerName? {
         guard let name = layout.ownerName(ofKey: key), domains.owner(of: name) == tenant,
             let end = domains.octetsBeforeDomain(name)

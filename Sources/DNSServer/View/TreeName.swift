@@ -1,13 +1,13 @@
-/// Helpers on names in exact wire form (letter case kept), as the view's tree keeps them.
+/// Helpers for wire-format names as the tree stores them, with letter case preserved.
 ///
-/// Keys keep their letter case and may hold octets that no host name has, so the tree compares octets; questions are
-/// folded before they are looked up. Names with labels longer than 63 octets are the tree's own (`TreeLabel`) and may
-/// neither be folded nor written into an answer.
+/// Keys keep their case and may contain bytes that are invalid in host names, so the tree compares bytes and query
+/// names are lowercased first. Names with labels longer than 63 bytes are internal (`TreeLabel`) and must not be
+/// lowercased or written to a response.
 enum TreeName {
     static let root: [UInt8] = [0]
     static let octetsMax = 255
 
-    /// The name of labels given leaf first; nil when a label or the name is too long, or a label is empty.
+    /// Builds a name from labels, leaf first. Returns nil if a label is empty, or if a label or the name is too long.
     static func make(labels: [[UInt8]]) -> [UInt8]? {
         var name: [UInt8] = []
         for label in labels {
@@ -19,7 +19,7 @@ enum TreeName {
         return name.count <= octetsMax ? name : nil
     }
 
-    /// `labels` before an existing name.
+    /// Prepends `labels` to an existing name. Returns nil if the result is invalid.
     static func make(labels: [[UInt8]], under parent: [UInt8]) -> [UInt8]? {
         let count = labels.reduce(parent.count) { $0 + 1 + $1.count }
         guard count <= octetsMax, labels.allSatisfy({ (1...63).contains($0.count) }) else { return nil }
@@ -33,7 +33,7 @@ enum TreeName {
         return name
     }
 
-    /// The same for labels that only the tree has (`TreeLabel`): of any length that one octet can say.
+    /// Prepends internal tree labels (`TreeLabel`), which may be up to 255 bytes long.
     static func join(_ labels: [[UInt8]], under parent: [UInt8]) -> [UInt8] {
         labels.flatMap { [UInt8(truncatingIfNeeded: $0.count)] + $0 } + parent
     }
@@ -79,12 +79,13 @@ enum TreeName {
 
     static func folded(_ name: [UInt8]) -> [UInt8] { name.map { (65...90).contains($0) ? $0 | 0x20 : $0 } }
 
-    /// Whether the last label is a number, as no domain name's is: an address with a mistake, such as 127.0.0.257.
+    /// Whether the last label is numeric, which indicates a mistyped address such as 127.0.0.257.
     static func endsInNumber(_ name: [UInt8]) -> Bool {
         labels(of: name).last?.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ?? false
     }
 
-    /// Drops labels from the left; the whole name when it has no more than `count` (SkyDNS's targetstrip).
+    /// Drops `count` labels from the left, like SkyDNS's `targetstrip`. Returns the name unchanged if no label would
+    /// remain.
     static func stripped(_ name: [UInt8], _ count: Int) -> [UInt8] {
         guard count > 0, count < labelCount(name) else { return name }
         var position = 0
@@ -92,8 +93,8 @@ enum TreeName {
         return Array(name[position...])
     }
 
-    /// A domain name as stored text (trailing dot optional, letter case kept, no escapes, as SkyDNS reads hosts).
-    /// nil when it is no name that fits the wire.
+    /// Parses a host name as SkyDNS does: optional trailing dot, case preserved, no escapes. Returns nil if it is not a
+    /// valid name.
     static func make(text: String) -> [UInt8]? {
         var bytes = Array(text.utf8)
         if bytes.last == UInt8(ascii: ".") { bytes.removeLast() }

@@ -1,31 +1,31 @@
 package import DNSWire
 import RegistryStore
 
-/// What shapes the answers of the view (SkyDNS's settings).
+/// The settings that determine the view's responses. Most correspond to SkyDNS settings.
 package struct ViewConfiguration: Sendable {
-    /// The default namespace, that of the etcd doors and of requests without authentication.
+    /// The default namespace, used by the etcd APIs and by unauthenticated requests.
     package var tenant: Tenant
-    /// The other namespaces in the DNS. No two tenants have the same namespace or domain.
+    /// The other namespaces in the DNS. Namespaces and domains must be unique.
     package var otherTenants: [Tenant]
-    /// SOA rname of all domains; `@` was turned into a dot. Nil: `hostmaster` in each.
+    /// The SOA RNAME of all domains, with `@` replaced by a dot. Nil means `hostmaster.<domain>`.
     package var hostmaster: OwnerName?
-    /// Answer TTL in seconds when nothing shorter is known.
+    /// The default TTL in seconds.
     package var ttl: UInt32 = 3600
     /// Negative TTL in seconds, the SOA minimum.
     package var minTTL: UInt32 = 60
-    /// SRV priority and MX preference of values without one.
+    /// The default SRV priority and MX preference.
     package var priority: Int = 10
-    /// The name `local.dns.<domain>` stands for; nil: an ordinary name.
+    /// The name that `local.dns.<domain>` is an alias for. If nil, that is an ordinary name.
     package var local: OwnerName?
-    /// Targets with fewer labels are not asked for at the forwarders.
+    /// Targets with fewer labels than this are not forwarded.
     package var ndots: Int = 2
-    /// Answers begin with another of their records each time.
+    /// Whether the records of a response are rotated.
     package var roundRobin = true
-    /// Where there are Consul's names as well; one of the default namespace's domains.
+    /// The domain for Consul-style names. It is added to the default namespace's domains.
     package var consul: ConsulDomain? {
         didSet { if let consul, !tenant.domains.contains(consul.name) { tenant.otherDomains.append(consul.name) } }
     }
-    /// Whether names of others are forwarded: RA in answers.
+    /// Whether external names are forwarded, which sets RA in responses.
     package var forwards = true
 
     package init(_ tenant: Tenant, others: [Tenant] = []) {
@@ -37,13 +37,13 @@ package struct ViewConfiguration: Sendable {
     package var domain: OwnerName { tenant.domain }
 }
 
-/// What records have where their registrations do not say it.
+/// The default TTL and priority for registrations that have none.
 struct RecordDefaults {
     let ttl: UInt32
     let priority: Int
 
-    /// TTL of a registration's record without its lease: the value's, else the configured one; with a lease and no TTL
-    /// of its own the lease alone bounds it.
+    /// Returns a record's TTL before it is capped by the lease. Without a stored TTL, a leased record is limited only
+    /// by its lease and others get the default.
     func ttl(_ stored: UInt32, _ deadlineSlot: UInt32) -> UInt32 {
         if stored > 0 { return min(stored, UInt32(Int32.max)) }
         return deadlineSlot == LeaseDeadlines.none ? ttl : UInt32(Int32.max)
@@ -55,7 +55,7 @@ struct RecordDefaults {
 extension ViewConfiguration {
     var defaults: RecordDefaults { RecordDefaults(ttl: ttl, priority: priority) }
 
-    /// Takes over what can change while a view is read: not the domains, nor the names that it makes up.
+    /// Copies the settings that can change at run time. Domains and synthesized names cannot.
     mutating func take(_ other: ViewConfiguration) {
         hostmaster = other.hostmaster
         ttl = other.ttl
@@ -66,13 +66,13 @@ extension ViewConfiguration {
         forwards = other.forwards
     }
 
-    /// Whose names are whose.
+    /// The mapping of names to tenants.
     var domains: Domains { Domains(tenants) }
 
-    /// The default namespace first.
+    /// All tenants, starting with the default namespace.
     var tenants: [Tenant] { [tenant] + otherTenants }
 
-    /// SkyDNS's SOA, for a domain of registrations.
+    /// Returns the SkyDNS-compatible SOA of a registry domain.
     func authority(of domain: [UInt8]) -> ServedZone.Authority {
         if domain == consul?.name.wire { return consulAuthority(of: domain) }
         let server = TreeName.make(labels: [Array("ns".utf8), Array("dns".utf8)], under: domain)
@@ -82,7 +82,7 @@ extension ViewConfiguration {
             timers: (28_800, 7_200, 604_800, minTTL), ttl: ttl, negativeTTL: minTTL, isDomain: true)
     }
 
-    /// Consul's own SOA: nothing there may be cached.
+    /// Returns the Consul-compatible SOA, whose TTLs are 0.
     private func consulAuthority(of domain: [UInt8]) -> ServedZone.Authority {
         let server = TreeName.make(labels: [Array("ns".utf8)], under: domain)
         let mail = TreeName.make(labels: [Array("hostmaster".utf8)], under: domain)

@@ -5,19 +5,19 @@ import RegistryStore
 /// Everything the view's lock protects: the tree of registrations, the zones, the reverse index.
 struct ViewState {
     var tree: ViewTree
-    /// Made beside the one before it, and swapped.
+    /// The current zone table, which is replaced as a whole.
     var zones: ZoneTable
     let names: EntryNames
-    /// Registrations of the dialects by their address, those of all tenants.
+    /// The instances of all tenants by address.
     var reverse = AddressIndex()
-    /// Counts changes the DNS can see; answers that depend on several names carry it.
+    /// The number of changes visible in the DNS. Responses that depend on several names are stamped with it.
     var changes: UInt64 = 0
-    /// The most names that a reader has looked at under one hold of the lock.
+    /// The largest number of names visited by one tree read.
     var greatestLook = 0
-    /// False while the registry waits for its first content.
+    /// Whether the registry has been loaded.
     var hasContent = true
     private var asked = AskedNames.Use()
-    /// Removals that are done in parts; each belongs to a writer that waits for them.
+    /// Large batches of removals that are applied in parts. Each belongs to a writer that is waiting for it.
     private var postponed: [ArraySlice<Change>] = []
     private let clock: RegistryClock
 
@@ -28,15 +28,15 @@ struct ViewState {
         self.tree = tree
     }
 
-    // MARK: changes of the registry
+    // MARK: Registry changes
 
-    /// Leaves removals to `removeSome`. They stay right whatever comes in between, since they name the entries that go:
-    /// a key may have a new one by then.
+    /// Queues removals for `removeSome`. They refer to specific entries, so they stay correct if a key is written again
+    /// meanwhile.
     mutating func postpone(_ removals: [Change]) { postponed.append(removals[...]) }
 
-    /// Does a part of what is postponed, so that others get the lock in between.
+    /// Applies one part of the queued removals, so that the lock can be released between parts.
     ///
-    /// - Returns: whether the DNS sees a difference; nil when nothing was left.
+    /// - Returns: Whether the change is visible in the DNS, or nil if nothing was left.
     mutating func removeSome() -> Bool? {
         guard let last = postponed.popLast() else { return nil }
         let part = last.prefix(Self.removalsAtOnce)
@@ -46,7 +46,7 @@ struct ViewState {
 
     private static let removalsAtOnce = 100
 
-    /// Applies changes in their order. Whether the DNS sees a difference.
+    /// Applies changes in order and returns whether they are visible in the DNS.
     mutating func apply(_ changes: ArraySlice<Change>) -> Bool {
         tree.upcomingChange = self.changes &+ 1
         if changes.count >= Self.longCount, reverse.isEmpty, changes.allSatisfy({ $0.previous == nil }) {
@@ -58,7 +58,7 @@ struct ViewState {
         return isVisible
     }
 
-    /// The same of those whose names are worked out.
+    /// Applies changes whose names are precomputed, and returns whether they are visible in the DNS.
     mutating func apply(_ changes: ArraySlice<NamedChange>) -> Bool {
         tree.upcomingChange = self.changes &+ 1
         var isVisible = false
@@ -67,16 +67,16 @@ struct ViewState {
         return isVisible
     }
 
-    /// Registrations from which on it pays to use more than one thread.
+    /// The batch size from which using several threads pays off.
     static let longCount = 10_000
     private static let namesAtOnce = 4_096
 
-    /// Fills the view when there is nothing yet. Names are made on other threads, and so is the index of addresses.
+    /// Bulk-loads an empty view. The names and the address index are computed on other threads.
     private mutating func add(_ changes: ArraySlice<Change>) -> Bool {
         let (names, made) = (names, tree.names)
         let byAddress = Ahead {
             var reverse = AddressIndex(capacity: changes.count)
-            // Looked at where they lie: copies would touch every entry.
+            // Use a span, because copying would retain every entry.
             let changes = changes.span
             for index in changes.indices {
                 guard let entry = changes[index].current, let address = names.reverseAddress(of: entry) else {
@@ -117,7 +117,7 @@ struct ViewState {
         return true
     }
 
-    /// Applies one change. Whether the DNS sees a difference.
+    /// Applies one change and returns whether it is visible in the DNS.
     private mutating func apply(_ named: NamedChange) -> Bool {
         let change = named.change
         guard !named.keepsRecords else { return replaceEqual(named) }
@@ -162,8 +162,8 @@ struct ViewState {
         return tree.reservationsDidChange(names)
     }
 
-    /// The entry object is another one, what the DNS says at its names is the same unless the lease is. Answers that
-    /// are made when asked, such as those for Consul's names, may say more of it.
+    /// Replaces an entry whose records are unchanged. Its cached responses survive unless the lease changed.
+    /// Synthesized responses, such as Consul's, may depend on other fields and are invalidated.
     private mutating func replaceEqual(_ named: NamedChange) -> Bool {
         guard let previous = named.change.previous, let current = named.change.current else { return false }
         let sameLease = previous.deadlineSlot == current.deadlineSlot
@@ -174,11 +174,12 @@ struct ViewState {
         return current.isAnswered && (!sameLease || named.change.contentChanged)
     }
 
-    // MARK: readers
+    // MARK: Reading
 
-    /// Publishes an answer at the name that was asked for: at its node in the tree, or else at that in its zone's file;
-    /// that to a wildcard at the node above it, and one that nothing has at its place in `others`. False when something
-    /// that it rests on has changed since `base`; then the answer is not published.
+    /// Caches a response, or returns false if its inputs have changed since `base` or there is no room.
+    ///
+    /// It is stored at the query name's tree node or else its zone file node. A wildcard response is stored at the base
+    /// node, and a synthesized one in `others`.
     mutating func publish(
         _ answer: AnswerBlock, _ lookup: Lookup, at place: Resolver.Place, _ base: DNSView.Base, _ others: AskedNames
     ) -> Bool {
@@ -190,14 +191,14 @@ struct ViewState {
         }
         let node = place.isWildcard ? place.node : lookup.node
         guard let name = node ?? place.file?.node else { return false }
-        // This also says that the node is in the tree.
+        // This also checks that the node is still in the tree.
         if let node, !tree.isUnchanged(node, since: base.changes) { return false }
         guard tree.makeRoom(for: answer, zones) else { return false }
         name.publish(answer, &tree.retired, tree.epochs)
         return true
     }
 
-    /// Registrations of the dialects with an address, at most as many as a sample has: of more another part each time.
+    /// Returns the instances with an address, or a random sample if there are too many.
     func entries(at address: ServiceHost) -> (entries: [Entry], isWhole: Bool) {
         let entries = reverse[address].entries
         guard entries.count > ViewTree.sampleMembers else { return (entries, true) }

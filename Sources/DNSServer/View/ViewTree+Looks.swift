@@ -1,16 +1,16 @@
 import RegistryStore
 
-/// What readers take out of the tree. Changes wait meanwhile, so each of these looks at a bounded number of names, and
-/// leaves what can be done without the tree to its caller.
+/// Tree reads for composing responses. They block writers, so each visits a limited number of names and leaves all
+/// other work to its caller.
 ///
-/// Readers know names by their `NameNode`, which stays theirs until they leave their epoch; the node may be out of the
-/// tree by then.
+/// Readers refer to names by `NameNode`. A node stays readable until they leave their epoch, even if it is removed from
+/// the tree.
 extension ViewTree {
-    /// Names that are looked at in one go, at most; a few registrations of the last one come on top.
+    /// The maximum number of names visited by one read.
     static let namesAtOnce = 16_384
     /// The same limit below a name that hides a tag's entries, which are skipped cheaply.
     static let namesAtOnceWithHidden = 16 * namesAtOnce
-    /// Registrations of a sample: fills a message of 65,535 octets with addresses.
+    /// The number of registrations in a sample, enough to fill a 65,535-byte message with addresses.
     static let sampleMembers = 4096
     /// Sets above this size are answered from a sample.
     static let wholeMembersMax = 1000
@@ -21,17 +21,17 @@ extension ViewTree {
         let name: NameNode
     }
 
-    /// A part of something, or all of it.
+    /// The result of a limited read, which may be incomplete.
     struct Part<Element: Sendable>: Sendable {
         var elements: [Element] = []
         var isWhole = true
-        /// Large sets are looked at anew after a moment, whole or not.
+        /// Whether the set is large. Its response is then recomposed after a short time, even if it is complete.
         var isLarge = false
         /// Whether changes outside the name's subtree can change the result.
         var dependsOnOthers = false
     }
 
-    /// The place of a node; nil when it has gone.
+    /// Returns a node's index, or nil if it has been removed.
     func index(of node: NameNode) -> Index? {
         guard Int(node.number) < placeCount else { return nil }
         let place = self[node.number]
@@ -48,7 +48,7 @@ extension ViewTree {
         scope(of: node).map { counts(below: $0.top).weighted > 0 } ?? false
     }
 
-    /// Whether nothing at a node and below has changed since the view had a count of changes.
+    /// Whether a node's subtree is unchanged since the view had change count `count`.
     func isUnchanged(_ node: NameNode, since count: UInt64) -> Bool {
         index(of: node).map { self[$0].changed <= count } ?? false
     }
@@ -57,7 +57,7 @@ extension ViewTree {
     ///
     /// For a large set, or one that is spread over very many names, this is a sample; the next one continues after it.
     mutating func members(below node: NameNode) -> Part<Found>? {
-        // Another node may have the name by now.
+        // The name may belong to another node by now.
         guard let scope = scope(of: node) ?? table.find(node.name).flatMap({ self.scope(of: $0) }) else { return nil }
         return members(in: scope)
     }
@@ -80,7 +80,7 @@ extension ViewTree {
         // The walk ends when it is back at the start, so it must not start in a subtree that it skips.
         while start != top, hidesAll(below: parent(of: start), hidden) { start = parent(of: start) }
         var at = start
-        // A message may hold less than all of a set, too: then the next one begins a quarter further on.
+        // Even a complete set may not fit in a message, so start a quarter further on next time.
         var next = start
         // Names without members cost steps too. Hidden ones must not crowd out a service's own instances.
         let last = steps + (hidden == .nothing ? Self.namesAtOnce : Self.namesAtOnceWithHidden)
@@ -117,13 +117,13 @@ extension ViewTree {
 
     func isLeaf(_ node: NameNode) -> Bool { index(of: node).map { firstChild(of: $0) == Self.none } ?? false }
 
-    /// The registrations at a node that has no names below.
+    /// Returns the registrations at a node, or none if it has children.
     func entries(atLeaf node: NameNode) -> [Entry] {
         guard let index = index(of: node), firstChild(of: index) == Self.none else { return [] }
         return self[index].leaf.entries
     }
 
-    /// The names right below a node.
+    /// Returns a node's children, up to the limit.
     mutating func children(of node: NameNode) -> Part<NameNode> {
         var part = Part<NameNode>()
         var child = index(of: node).map { firstChild(of: $0) } ?? Self.none
@@ -136,12 +136,12 @@ extension ViewTree {
         return part
     }
 
-    /// The node with a label right below another one, whether it bears the name or was given it.
+    /// Returns the child with the given label, which may be exact or derived.
     func child(of node: NameNode, _ label: [UInt8]) -> NameNode? {
         index(of: node).flatMap { child(of: $0, label) }.flatMap { self[$0].published }
     }
 
-    /// Registrations two labels below a node, each with the name between: instances and their services.
+    /// Returns the instances two labels below a node, each with its service's node.
     mutating func instances(below node: NameNode) -> Part<Found> {
         var part = Part<Found>()
         let last = steps + Self.sampleMembers

@@ -1,15 +1,14 @@
-/// Names besides a node's own. Who bears a name exactly has it alone; while nobody does, one of those has it from whose
-/// names it is made: the first in an order that does not depend on who came first, so that all servers of a cluster
-/// agree.
+/// Assigns derived names to nodes. A node with exactly that name always wins. Otherwise the first claimant does, in an
+/// order that is independent of arrival time so that all servers in a cluster agree.
 ///
-/// Each name is given by itself, whatever is above or below it, so a change costs as much as the name is deep. A name
-/// that is given has a `NameNode` of its own in the table, which leads to the node that has it.
+/// Each name is assigned independently of its ancestors and descendants, so a change costs O(depth). An assigned name
+/// has its own `NameNode` in the table, which points to the claimant's node.
 extension ViewTree {
-    /// Who would have a made name.
+    /// The nodes that claim one derived name.
     struct Claim {
-        /// In order.
+        /// The claimants, best first.
         fileprivate(set) var claimants: [Claimant] = []
-        /// Nil while a node bears the name.
+        /// The table entry for the derived name, or nil while a node has exactly that name.
         fileprivate(set) var given: NameNode?
     }
 
@@ -19,7 +18,7 @@ extension ViewTree {
         let index: Index
     }
 
-    /// The node of a name right below another one in the same tree: who bears it, or has it.
+    /// Returns the child of `parent` with the given exact or derived label.
     func child(of parent: Index, _ label: [UInt8]) -> Index? {
         let name = name(of: parent)
         if let child = bearer(of: TreeName.join([label], under: name)) {
@@ -29,16 +28,16 @@ extension ViewTree {
         return index(of: asked).flatMap { self.parent(of: $0) == parent ? $0 : nil }
     }
 
-    // MARK: claims
+    // MARK: Claims
 
-    /// Claims the names that are made from a node's own.
+    /// Claims all names derived from a node's name.
     mutating func claimNames(of index: Index) {
         let name = name(of: index)
         for (rank, made) in self.made.claimed(by: name) { claim(made, Claimant(rank: rank, index: index)) }
         keepHostName(of: index, name)
     }
 
-    /// Gives up all that `claimNames` claimed.
+    /// Releases everything that `claimNames` claimed.
     mutating func releaseNames(of index: Index) {
         let name = name(of: index)
         for (rank, made) in self.made.claimed(by: name) { release(made, Claimant(rank: rank, index: index)) }
@@ -47,8 +46,8 @@ extension ViewTree {
         setSpare(of: index, false)
     }
 
-    /// What SRV and PTR records call a node must lead there: without the host name of its own it has a spare one, and
-    /// keeps it, since answers that say it may be cached.
+    /// Gives a node a fallback host name if another node has its regular one, so that SRV and PTR targets resolve to
+    /// it. The fallback is permanent because clients may have cached it.
     private mutating func keepHostName(of index: Index, _ name: [UInt8]) {
         guard !hasSpare(index), let host = made.host(name), self.index(of: host) != index,
             let spare = made.spare(name)
@@ -61,7 +60,7 @@ extension ViewTree {
         var claimants = claims[name]?.claimants ?? []
         let place = place(of: claimant, in: claimants)
         guard place == claimants.count || claimants[place].index != claimant.index else { return }
-        // Taken out, so that a long list is changed where it is.
+        // Drop the stored reference so that the array is mutated in place.
         claims[name]?.claimants = []
         claimants.insert(claimant, at: place)
         claims[name, default: Claim()].claimants = claimants
@@ -79,7 +78,7 @@ extension ViewTree {
         if claimants.isEmpty { claims[name] = nil }
     }
 
-    /// The first place that is not before a claimant's.
+    /// Returns the index of the first claimant that does not precede `claimant`.
     private func place(of claimant: Claimant, in claimants: [Claimant]) -> Int {
         guard !claimants.isEmpty else { return 0 }
         let name = name(of: claimant.index)
@@ -96,19 +95,19 @@ extension ViewTree {
         return low
     }
 
-    /// Gives a made name to whom it is due: to nobody while a node bears it.
+    /// Assigns a derived name to its best claimant, or to none if `isBorne` says that a node has exactly that name.
     ///
-    /// - Parameter leaving: a node that is giving up its names.
+    /// - Parameter leaving: A node that is releasing its names.
     mutating func settle(_ name: [UInt8], isBorne: Bool, leaving: Index? = nil) {
         guard let claim = claims[name] else { return }
         let next = isBorne ? nil : claim.claimants.first?.index
         let last = claim.given
         guard next != last?.number else { return }
-        // The name is in the table all the time: readers say of one that is not there that it does not exist.
+        // Insert the new entry before removing the old one, so that readers never see NXDOMAIN in between.
         let given = next.map { give(name, to: $0) }
         claims[name]?.given = given
         guard let last else { return }
-        // Looked at before: what is taken may be freed at once.
+        // Read this first, because `take` may free the node immediately.
         let owner = last.number
         take(last)
         guard owner != leaving else { return }

@@ -1,31 +1,31 @@
 import DNSWire
 import RegistryStore
 
-/// The names that registrations have: a tree, what is registered at each name, and the published table.
+/// The tree of registered names, with the registrations at each and the table that readers use. Requires the view's
+/// lock.
 ///
-/// Work per change is bounded by the depth of the name: ancestors only lose their composed answers and are composed
-/// again when somebody asks. Used under the view's lock only. A node may have more names than its own
-/// (`ViewTree+MadeNames`).
+/// A change costs O(depth): ancestors only lose their cached responses, which are recomposed on demand. A node can also
+/// have derived names (`ViewTree+MadeNames`).
 ///
-/// A domain within what is another tenant's begins a tree of its own, so that nothing below it is found from the names
-/// above (`Domains.cuts`). These trees have a root that always is there.
+/// A domain nested in another tenant's has its own permanent root, so that nothing in it is reachable from above
+/// (`Domains.cuts`).
 ///
-/// A node is live from `add` until `prune`, which takes its published name out of it; a place that is free has none, so
-/// that it can neither be read nor freed again. `faults()` says what must hold between two changes.
+/// A node is live from `add` until `prune`. A free slot has no published name, so it cannot be read or freed twice.
+/// `faults()` checks the invariants that hold between changes.
 struct ViewTree {
     typealias Index = UInt32
     static let none = Index.max
-    /// That of the names that have no other.
+    /// The index of the main root.
     static let root: Index = 0
 
-    /// A name: 32 octets, since most registrations have two.
+    /// One name in the tree. It is packed into 32 bytes because most registrations have two.
     struct Node {
-        /// The address of what is published, 0 where this place is free. It has 48 bits (see `NameTable`); above them
-        /// are the upper bits of `changed`.
+        /// The low 48 bits are the published node's address (see `NameTable`), or 0 for a free slot. The rest are the
+        /// high bits of `changed`.
         private var word: UInt
         fileprivate(set) var leaf = Leaf.none
         private var lowChanged: UInt32 = 0
-        /// The parent, or with `branchMark` the place of what only few names have, which then has the parent.
+        /// The parent's index or, with `branchMark` set, the index of the node's `Branch`, which then holds the parent.
         fileprivate var up: Index
         fileprivate(set) var next = ViewTree.none
         fileprivate(set) var previous = ViewTree.none
@@ -37,14 +37,14 @@ struct ViewTree {
             up = parent
         }
 
-        /// nil: this place is free.
+        /// The name node, or nil for a free slot.
         var published: NameNode? {
             let address = word & ((1 << Self.addressBits) - 1)
-            // SAFETY: a node is retired only after its place in the tree has been cleared.
+            // SAFETY: a node is retired only after its slot in the tree has been cleared.
             return unsafe address == 0 ? nil : NameNode(address: address)
         }
 
-        /// The view's count of changes when something here or below has changed last.
+        /// The view's change count when this subtree last changed.
         fileprivate(set) var changed: UInt64 {
             get { UInt64(word >> Self.addressBits) << 32 | UInt64(lowChanged) }
             set {
@@ -60,9 +60,9 @@ struct ViewTree {
 
     private static let branchMark: Index = 1 << 31
 
-    /// What names have that others lie below, or that have more names than their own.
+    /// The extra data of a node that has children or derived names.
     private struct Branch {
-        /// None: it is the root of a tree.
+        /// `none` for a root.
         let parent: Index
         var firstChild = ViewTree.none
         /// Where the next sample of a large set begins: a live node at or below this one, or none.
@@ -70,9 +70,9 @@ struct ViewTree {
         /// Registrations below this name, without those at it.
         var below: UInt32 = 0
         var counts = MemberCounts()
-        /// Whether it claims a spare host name.
+        /// Whether the node claims a fallback host name.
         var hasSpare = false
-        /// Names in the table that lead here, besides its own.
+        /// The derived names that point to this node.
         var given: [NameNode] = []
     }
 
@@ -80,26 +80,26 @@ struct ViewTree {
     private var free: [Index] = []
     private var branches: [Branch] = []
     private var freeBranches: [Index] = []
-    /// Names whose last registration has gone: see `removeEmptied`.
+    /// Nodes that lost their last registration. See `removeEmptied`.
     private var emptied: [Index] = []
-    /// Nodes that others were put below last: most names lie beside one that came just before.
+    /// The two most recently used parents, cached because consecutive names are usually siblings.
     private var lastParents = (ViewTree.root, ViewTree.root)
     var retired: RetiredBlocks
-    /// Whose answers go next when others need room.
+    /// The position of the next response eviction.
     var hand = AnswerHand()
-    /// What the view's count of changes will be when those under way are done.
+    /// The view's change count after the changes in progress.
     var upcomingChange: UInt64 = 0
-    /// Names that were looked at under this hold of the lock (`ViewTree+Looks`).
+    /// The number of names visited by the current read (`ViewTree+Looks`).
     var steps = 0
     var known = KnownMembers()
-    /// Made names, and who would have them.
+    /// The claims on each derived name.
     var claims: [[UInt8]: Claim] = [:]
     var reserved: ReservedNames
     let entryNames: EntryNames
-    /// The names, for readers.
+    /// Lock-free access to the names.
     let names: RegisteredNames
     let epochs: Epochs
-    /// Those of the configuration with which the zones were made.
+    /// The record defaults of the configuration that the current zones were built with.
     var defaults: RecordDefaults
 
     init(entryNames: EntryNames, table: NameTable, epochs: Epochs, defaults: RecordDefaults) {
@@ -120,16 +120,16 @@ struct ViewTree {
     var made: MadeNames { names.made }
     var table: NameTable { names.table }
 
-    /// Places that nodes have, or had.
+    /// The number of node slots, including free ones.
     var placeCount: Int { nodes.count }
 
     /// Names in the trees, the roots included.
     var nameCount: Int { nodes.count - free.count }
 
-    /// The node that answers at a name.
+    /// Returns the node for an exact or derived name.
     func index(of name: [UInt8]) -> Index? { table.find(name)?.number }
 
-    /// The node whose own name it is.
+    /// Returns the node that has exactly this name, ignoring derived names.
     func bearer(of name: [UInt8]) -> Index? {
         guard let found = table.find(name), nodes[Int(found.number)].published == found else { return nil }
         return found.number
@@ -139,7 +139,7 @@ struct ViewTree {
 
     subscript(index: Index) -> Node { nodes[Int(index)] }
 
-    /// Registrations at a name and below.
+    /// Returns the number of registrations at and below a node.
     func members(of index: Index) -> Int {
         let node = nodes[Int(index)]
         return node.leaf.count + (node.branch == Self.none ? 0 : Int(branches[Int(node.branch)].below))
@@ -155,10 +155,10 @@ struct ViewTree {
 
     func hasSpare(_ index: Index) -> Bool { branch(of: index)?.hasSpare ?? false }
 
-    /// The names that lead to a node, besides its own.
+    /// Returns the derived names that point to a node.
     func given(_ index: Index) -> [NameNode] { branch(of: index)?.given ?? [] }
 
-    /// The name right above in the same tree; none: it is the root.
+    /// Returns a node's parent, or `none` for a root.
     func parent(of index: Index) -> Index {
         let node = nodes[Int(index)]
         let branch = node.branch
@@ -170,7 +170,7 @@ struct ViewTree {
         return place == Self.none ? nil : branches[Int(place)]
     }
 
-    /// Changes what only few names have.
+    /// Modifies a node's `Branch`, creating it if necessary.
     private mutating func changeBranch(of index: Index, _ change: (inout Branch) -> Void) {
         if nodes[Int(index)].branch == Self.none {
             let branch = Branch(parent: nodes[Int(index)].up)
@@ -181,11 +181,12 @@ struct ViewTree {
         change(&branches[Int(nodes[Int(index)].branch)])
     }
 
-    // MARK: names
+    // MARK: Names
 
-    /// The node of a name, made with its ancestors when it is new.
+    /// Returns the node for a name, creating it and its ancestors if necessary.
     ///
-    /// - Parameter isAbove: whether it is made for a name below it. So are most that have any.
+    /// - Parameter isAbove: Whether it is created as an ancestor. It then stores its full name for descendants to
+    ///   share.
     private mutating func ensure(_ name: NewName, isAbove: Bool = false) -> Index {
         if let found = table.find(name), nodes[Int(found.number)].published == found { return found.number }
         return add(name, below: ensureParent(of: name), isAbove: isAbove)
@@ -217,14 +218,14 @@ struct ViewTree {
         return index
     }
 
-    /// Makes room for names, so that nothing needs to grow on the way.
+    /// Reserves capacity for `count` more names.
     mutating func reserve(_ count: Int) {
         nodes.reserveCapacity(nodes.count + count + count / 4)
         table.reserve(count, &retired, epochs)
     }
 
-    /// Removes a name that holds nothing any more, and its ancestors that then hold nothing. Returns the lowest that
-    /// stays. Does nothing for a place that is free by now.
+    /// Removes an empty node and any ancestors that become empty, and returns the lowest remaining one. Does nothing
+    /// for a free slot.
     private mutating func prune(_ start: Index) -> Index {
         var index = start
         while parent(of: index) != Self.none, firstChild(of: index) == Self.none,
@@ -253,7 +254,7 @@ struct ViewTree {
         return index
     }
 
-    /// Samples that would begin at a name that goes begin at the next one.
+    /// Advances the sample cursors that point to a node that is being removed.
     private mutating func moveCursors(from index: Index) {
         var above = parent(of: index)
         while above != Self.none {
@@ -262,7 +263,7 @@ struct ViewTree {
         }
     }
 
-    // MARK: registrations
+    // MARK: Registrations
 
     mutating func insert(_ entry: Entry, at name: NewName) {
         let index = ensure(name)
@@ -285,15 +286,15 @@ struct ViewTree {
         if nodes[Int(index)].leaf.isEmpty { emptied.append(index) }
     }
 
-    /// Removes the names that hold nothing any more, once all changes are made that belong together. Readers of the
-    /// table do not wait for them: they must find a service all the time whose instances others replace.
+    /// Prunes empty nodes at the end of a batch. Readers don't take the lock, so pruning earlier could hide a service
+    /// whose instances are being replaced.
     mutating func removeEmptied() {
         for place in emptied.indices { emptied[place] = prune(emptied[place]) }
         assert(emptied.allSatisfy { self[$0].published == nil || isSound(from: $0) })
         emptied.removeAll(keepingCapacity: true)
     }
 
-    /// Puts an entry in the place of another one. Composed answers stay when they say the same.
+    /// Replaces an entry. If `keepsAnswers` is true, the cached responses stay valid.
     mutating func replace(_ previous: Entry, by current: Entry, at name: [UInt8], keepsAnswers: Bool) {
         guard let index = bearer(of: name), nodes[Int(index)].leaf.remove(previous) else { return }
         nodes[Int(index)].leaf.insert(current)
@@ -310,9 +311,9 @@ struct ViewTree {
     /// Invalidates the responses for a name and for the names above it.
     mutating func dropAnswers(from index: Index) { walkUp(index) }
 
-    /// Drops the composed answers of a node and its ancestors, and changes the latter.
+    /// Invalidates the responses of a node and its ancestors, and applies `change` to the ancestors.
     ///
-    /// - Parameter renewed: what the first one answers from now on.
+    /// - Parameter renewed: A replacement response for the starting node.
     private mutating func walkUp(
         _ start: Index, renewed: AnswerBlock? = nil, _ change: ((inout Branch) -> Void)? = nil
     ) {
@@ -331,11 +332,11 @@ struct ViewTree {
         }
     }
 
-    // MARK: made names
+    // MARK: Derived names
 
     mutating func setSpare(of index: Index, _ hasSpare: Bool) { changeBranch(of: index) { $0.hasSpare = hasSpare } }
 
-    /// Lets a name lead to a node. Answers that show the node's names are composed again.
+    /// Points a derived name to a node and invalidates the responses that contain the node's names.
     mutating func give(_ name: [UInt8], to index: Index) -> NameNode {
         let given = NameNode.make(names.make(name), number: index, below: nil, retired.pages)
         given.set(flag: NameNode.Flag.given)
@@ -359,10 +360,10 @@ struct ViewTree {
         if cursor(of: top) != index { changeBranch(of: top) { $0.cursor = index } }
     }
 
-    /// Frees what no reader can see any more.
+    /// Frees the retired blocks that no reader can see any more.
     mutating func reclaim() { if retired.count > 0 { retired.reclaim(epochs) } }
 
-    // MARK: walking
+    // MARK: Walking
 
     /// The next node in pre-order below `top`, nil at the end.
     func successor(of index: Index, below top: Index, skippingChildren: Bool = false) -> Index? {
@@ -379,7 +380,7 @@ struct ViewTree {
 }
 
 extension ViewTree {
-    /// What does not hold of the tree's rules; empty when all is well. Looks at every node.
+    /// Checks every node and returns the violated invariants.
     func faults() -> [String] {
         let places = Set(free)
         var faults: [String] = places.count == free.count ? [] : ["a slot is on the free list twice"]
@@ -415,7 +416,7 @@ extension ViewTree {
         return faults
     }
 
-    /// What is wrong with a name and its links to those around it, if anything.
+    /// Returns the first violated invariant of a node and its links, if any.
     private func fault(at index: Index) -> String? {
         let node = nodes[Int(index)]
         guard let published = node.published else { return "slot \(index) is free but in use" }
@@ -439,7 +440,7 @@ extension ViewTree {
         return isLinked ? nil : "slot \(index) is not linked to its siblings"
     }
 
-    /// Whether all is well with a name and those above it: asked after every change in debug builds.
+    /// Whether a node and its ancestors satisfy the invariants. Debug builds check this after every change.
     private func isSound(from start: Index) -> Bool {
         var index = start
         while index != Self.none {

@@ -1,9 +1,8 @@
-/// What the hot path needs of a `ZoneTable`, as memory that is read without locks or reference counts.
+/// The hot path's view of a `ZoneTable`, as raw memory that is read without locks or reference counting.
 ///
 /// Layout: a header (`Offset`), then one entry per zone (`EntryOffset`).
-///
-/// SAFETY: read inside an epoch that was entered before the address was loaded; the table that owns the memory, and the
-/// zones it points to, are released when every such epoch has been left.
+/// SAFETY: read it only inside an epoch that was entered before its address was loaded. The table that owns the memory,
+/// and its zones, are released only after all such epochs have ended.
 @safe
 struct ZoneReader {
     let block: RawBlock
@@ -58,14 +57,14 @@ struct ZoneReader {
         return Self.headerSize &+ zone &* Self.entrySize
     }
 
-    /// Whether what was composed with this stamp still holds.
+    /// Whether a response with this zone stamp is still valid.
     @inline(__always)
     func isCurrent(zone: Int, stamp: UInt32) -> Bool {
         guard let place = place(zone) else { return false }
         return unsafe block.load(place &+ EntryOffset.stamp, as: UInt32.self) == stamp
     }
 
-    /// The template of a zone's negative answers; nil for a number that no zone has.
+    /// Returns a zone's negative response template, or nil if the zone number is unused.
     @inline(__always)
     func template(_ zone: Int) -> NegativeTemplate? {
         guard let place = place(zone) else { return nil }
@@ -73,25 +72,26 @@ struct ZoneReader {
         return unsafe address == 0 ? nil : NegativeTemplate(block: RawBlock(allocatedAt: address))
     }
 
-    /// Whether there may be an apex of so many octets: of most names above a question nothing more needs to be known.
+    /// Whether any apex has this length. This rules out most suffixes of a query name without hashing.
     @inline(__always)
     func mayHaveApex(ofLength length: Int) -> Bool {
         let lengths = unsafe block.load(Offset.apexLengths &+ (length & 255) &>> 3, as: UInt8.self)
         return lengths &>> UInt8(truncatingIfNeeded: length & 7) & 1 != 0
     }
 
-    /// The slots of all apexes.
+    /// The hash slots of all apexes.
     @inline(__always)
     var apexes: RawBlock { unsafe RawBlock(allocatedAt: block.load(Offset.apexes, as: UInt.self)) }
 
-    /// The slots of a zone's names, which `apexes` has told of.
+    /// Returns the hash slots of a zone's names. `zone` must come from `apexes`.
     @inline(__always)
     func names(_ zone: Int) -> RawBlock {
         unsafe RawBlock(
             allocatedAt: block.load(Self.headerSize &+ zone &* Self.entrySize &+ EntryOffset.names, as: UInt.self))
     }
 
-    /// Whether a zone of `apexes` has names that say more than that the zone is there.
+    /// Whether a lookup must search the zone's names, because it has more than a bare apex. `zone` must come from
+    /// `apexes`.
     @inline(__always)
     func hasNames(_ zone: Int) -> Bool {
         unsafe block.load(Self.headerSize &+ zone &* Self.entrySize &+ EntryOffset.hasNames, as: UInt32.self) != 0

@@ -1,22 +1,22 @@
-/// The zones of the view, immutable; replaced as a whole when zone files change.
+/// The view's zones. The table is immutable and is replaced as a whole when zone files change.
 ///
-/// A zone keeps its number as long as it is served; then the number is free for another one. What was composed from
-/// zones carries the number and a stamp, and holds as long as the number still has that stamp. A stamp is never given
-/// twice: a zone gets another one when its file has changed, or when a part of it became a zone of its own.
+/// A zone keeps its number while it is served, after which the number is reused. A cached response records its zone's
+/// number and stamp, and is valid while they match. A zone gets a fresh stamp when its file changes or a child zone is
+/// added or removed.
 final class ZoneTable: Sendable {
-    /// By number.
+    /// The zones by number.
     let zones: [ServedZone?]
     let reader: ZoneReader
     private let stamps: [UInt32]
     private let apexes: FixedNames
     private let lastStamp: UInt32
-    /// The names above the apexes.
+    /// The ancestors of all apexes.
     private let enclosers: Set<[UInt8]>
 
-    /// The table that follows `previous` when `served` are the zones: no two with the same apex. The first one has
-    /// number 0.
+    /// Creates the successor of `previous`. The apexes in `served` must be distinct. In the first table, the first zone
+    /// gets number 0.
     ///
-    /// - Parameter isNew: whether nothing that was composed before holds any more.
+    /// - Parameter isNew: Whether to invalidate the responses of all zones.
     init(_ served: [ServedZone], after previous: ZoneTable?, names: NameTable, anew isNew: Bool = false) {
         var lastStamp = previous?.lastStamp ?? 0
         func nextStamp() -> UInt32 {
@@ -55,7 +55,7 @@ final class ZoneTable: Sendable {
             if let zone { _ = builder.add(zone.authority.apex[...], number: UInt32(truncatingIfNeeded: number)) }
         }
         let apexes = builder.finish()
-        // Names that have moved from one zone to another.
+        // Adding or removing a zone moves names from or to its parent zone.
         for apex in changed {
             guard let above = TreeName.parent(of: apex), let zone = apexes.closest(to: above, names) else { continue }
             stamps[Int(zone.number)] = nextStamp()
@@ -80,10 +80,10 @@ final class ZoneTable: Sendable {
         return names
     }
 
-    /// Whether a zone lies below a folded name, which therefore exists.
+    /// Whether a zone lies below a lowercased name, which means that the name exists.
     func isAboveZone(_ name: [UInt8]) -> Bool { enclosers.contains(name) }
 
-    /// The zone of a folded name: that of the closest apex at or above it.
+    /// Returns the number of the closest zone that contains a lowercased name.
     func number(of name: [UInt8], _ names: NameTable) -> Int? {
         var start = 0
         while start < name.count {
@@ -95,12 +95,12 @@ final class ZoneTable: Sendable {
         return nil
     }
 
-    /// What an answer composed now carries, of a zone of this table.
+    /// Returns the current stamp of a zone.
     func stamp(_ number: Int) -> UInt32 { stamps[number] }
 }
 
 extension FixedNames {
-    /// The longest name that is `name` or above it.
+    /// Returns the longest name in the set that is at or above `name`.
     fileprivate func closest(to name: [UInt8], _ names: NameTable) -> NameNode? {
         var rest = name
         while true {

@@ -1,28 +1,28 @@
 import DNSWire
 
-/// One side of a `$GENERATE` entry: text with places for the number.
+/// The owner or RDATA template of a `$GENERATE` directive.
 ///
-/// A `$` is the number, `$$` a dollar sign; `${offset,width,base}` adds to the number, fills it up with zeros, and
-/// writes it as `d`, `o`, `x`, `X`, or as labels of hexadecimal digits, last one first (`n`, `N`).
+/// `$` is the iterator and `$$` is a dollar sign. `${offset,width,base}` adds an offset, pads with zeros, and formats
+/// as `d`, `o`, `x`, `X`, or as reversed nibble labels (`n`, `N`).
 struct GeneratedText {
     private enum Part {
         case text([UInt8])
         case number(offset: Int, width: Int, base: UInt8)
     }
 
-    /// BIND's bound.
+    /// The same limit as in BIND.
     private static let widthMax: UInt32 = 127
 
     private var parts: [Part] = []
 
-    /// Reads an item; nil when a form has not one of the shapes above.
+    /// Parses a token. Returns nil if a modifier is malformed.
     init?(_ item: TextToken) {
         var text: [UInt8] = []
         var left = item.octets
         while let octet = left.popFirst() {
             switch octet {
             case UInt8(ascii: "\\"):
-                // The escape stays for the reader of the name or data, except that of a quote within quotes.
+                // Keep the escape for the name or RDATA parser, unless it is an escaped quote within quotes.
                 if !item.isQuoted || left.first != UInt8(ascii: "\"") { text.append(octet) }
                 if let escaped = left.popFirst() { text.append(escaped) }
             case UInt8(ascii: "$"):
@@ -40,7 +40,7 @@ struct GeneratedText {
         parts.append(.text(text))
     }
 
-    /// Takes `{offset,width,base}` from the front, if it is there.
+    /// Consumes an optional `{offset,width,base}` modifier. Returns nil if it is malformed.
     private static func form(_ left: inout ArraySlice<UInt8>) -> Part? {
         guard left.first == UInt8(ascii: "{") else { return .number(offset: 0, width: 0, base: UInt8(ascii: "d")) }
         guard let end = left.firstIndex(of: UInt8(ascii: "}")) else { return nil }
@@ -60,7 +60,7 @@ struct GeneratedText {
         return .number(offset: Int(offset), width: Int(width), base: letter)
     }
 
-    /// The text for one number; nil when the number leaves its bounds.
+    /// Expands the template for `number`. Returns nil if adding an offset overflows 32 bits.
     func octets(for number: Int) -> [UInt8]? {
         var octets: [UInt8] = []
         for part in parts {
@@ -98,10 +98,10 @@ struct GeneratedNumbers {
     let last: Int
     let step: Int
 
-    /// How many there are.
+    /// The number of values in the range.
     var count: Int { (last - first) / step + 1 }
 
-    /// Nil for anything else, and for a range that is empty.
+    /// Returns nil if the range is malformed or empty.
     init?(_ text: ArraySlice<UInt8>) {
         let parts = text.split(separator: UInt8(ascii: "/"), maxSplits: 1, omittingEmptySubsequences: false)
         let ends = parts.first?.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false) ?? []

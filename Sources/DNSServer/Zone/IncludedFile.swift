@@ -1,28 +1,28 @@
-/// A file that a zone file includes: where it is, and who reads it.
+/// Path resolution and limits for `$INCLUDE`.
 package enum IncludedFile {
-    /// Why a file cannot be read, in words that follow "it".
+    /// The reason a file cannot be read, phrased to follow "it".
     package struct Unreadable: Error, Hashable, Sendable {
         package var why: String
 
         package init(why: String) { self.why = why }
     }
 
-    /// Gives the octets of a file, no more than so many; called for each file that a zone file includes, so that
-    /// whoever follows changes knows all of them, missing ones too.
+    /// Reads a file of at most `octetsMax` bytes. It is called for every included file, even a missing one, so that the
+    /// caller can watch them all for changes.
     package typealias Reader = (_ path: String, _ octetsMax: Int) throws(Unreadable) -> [UInt8]
 
-    /// For zone files that stand alone.
+    /// A reader that rejects all includes.
     package static let none: @Sendable (String, Int) throws(Unreadable) -> [UInt8] = { _, _ throws(Unreadable) in
         throw Unreadable(why: "cannot be included here")
     }
 
-    /// The most files that are open at a time, each included by the one before.
+    /// The maximum nesting depth of includes.
     static let depthMax = 16
-    /// The most files of a zone.
+    /// The maximum number of files in a zone.
     static let countMax = 10_000
 
-    /// The path of the file that a zone file calls `name`: relative to the zone file's folder, also in files that are
-    /// included themselves. So has BIND it when that folder is its `directory`.
+    /// Resolves an include path relative to the top-level zone file's folder, even in nested includes. This matches
+    /// BIND when that folder is its `directory`.
     static func path(_ name: String, zoneFile: String) -> String {
         name.hasPrefix("/") ? name : folder(of: zoneFile) + name
     }
@@ -34,7 +34,7 @@ package enum IncludedFile {
         return file.hasPrefix(folder) && !rest.hasPrefix("/") && !rest.split(separator: "/").contains("..")
     }
 
-    /// With its last slash; empty for the current one.
+    /// Returns a file's folder with a trailing slash, or an empty string for the current directory.
     private static func folder(of file: String) -> Substring {
         file.lastIndex(of: "/").map { file[...$0] } ?? ""
     }

@@ -1,6 +1,6 @@
 package import DNSWire
 
-/// One zone as its file has it: every record in wire form, grouped into RRsets.
+/// A parsed zone file, with its records in wire format and grouped into RRsets.
 package struct Zone: Sendable {
     /// The records of one owner and type.
     package struct RRset: Hashable, Sendable {
@@ -8,12 +8,11 @@ package struct Zone: Sendable {
         package var owner: OwnerName
         /// The type; never SOA.
         package var type: RRType
-        /// Seconds an answer may be cached, the smallest of the file's records (RFC 2181 §5.2).
+        /// The smallest TTL of the set's records, in seconds (RFC 2181 §5.2).
         package var ttl: UInt32
-        /// The data of each record, uncompressed, letter case as in the file; no two mean the same.
+        /// The uncompressed RDATA of each record, in the file's letter case and without duplicates.
         package var rdata: [[UInt8]]
 
-        /// An RRset from its parts.
         package init(owner: OwnerName, type: RRType, ttl: UInt32, rdata: [[UInt8]]) {
             self.owner = owner
             self.type = type
@@ -22,11 +21,11 @@ package struct Zone: Sendable {
         }
     }
 
-    /// The record that begins the zone (RFC 1035 §3.3.13); names in wire form, times in seconds.
+    /// The zone's SOA record (RFC 1035 §3.3.13). Names are in wire format and times are in seconds.
     package struct SOA: Hashable, Sendable {
         /// The primary name server.
         package var mname: [UInt8]
-        /// The mailbox of who is responsible.
+        /// The mailbox of the person responsible for the zone.
         package var rname: [UInt8]
         /// The zone's version.
         package var serial: UInt32
@@ -38,7 +37,6 @@ package struct Zone: Sendable {
         /// TTL of the record itself.
         package var ttl: UInt32
 
-        /// The record from its data and its TTL.
         package init(_ data: SOAData, ttl: UInt32) {
             mname = data.primary.wire
             rname = data.mailbox.wire
@@ -57,10 +55,9 @@ package struct Zone: Sendable {
     package var soa: SOA
     /// All other records, owners in the order of their first appearance.
     package var rrsets: [RRset]
-    /// What is odd but served all the same, for the log; at most `ZoneFileParser.warningsMax`.
+    /// Problems that don't prevent serving the zone, up to `ZoneFileParser.warningsMax`.
     package var warnings: [ZoneFileProblem]
 
-    /// A zone from its parts.
     package init(origin: OwnerName, soa: SOA, rrsets: [RRset], warnings: [ZoneFileProblem] = []) {
         self.origin = origin
         self.soa = soa
@@ -69,17 +66,17 @@ package struct Zone: Sendable {
     }
 }
 
-/// What is wrong with a zone file, and where.
+/// An error or warning in a zone file, with its location.
 package struct ZoneFileProblem: Error, Hashable, Sendable, CustomStringConvertible {
     /// The file as it was named to the parser.
     package var file: String
-    /// The line on which the entry begins, from 1.
+    /// The one-based line on which the entry begins.
     package var line: Int
-    /// What of the entry it is: `TTL`, `owner`, `A data`, …
+    /// The part of the entry, such as `TTL`, `owner` or `A data`.
     package var field: String
-    /// What stands there, shortened.
+    /// The offending text, shortened.
     package var value: String
-    /// What may stand there.
+    /// A description of what is valid there.
     package var expected: String
 
     /// `zones/example.zone:12: <field>: "<value>": expected <…>`

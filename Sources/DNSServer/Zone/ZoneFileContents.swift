@@ -1,8 +1,8 @@
 import DNSWire
 
-/// The records of a zone file while it is read: RRsets by owner, with the lines they come from.
+/// Accumulates a zone file's RRsets by owner, with their source locations.
 struct ZoneFileContents {
-    /// One RRset so far.
+    /// An RRset being collected.
     struct Records {
         let type: RRType
         /// The line of the first record.
@@ -12,7 +12,7 @@ struct ZoneFileContents {
         var rdata: [[UInt8]]
     }
 
-    /// A name and its RRsets; names have few types, so that a list is the fastest index.
+    /// A name and its RRsets. Names have few types, so an array is the fastest index.
     struct Owner {
         let name: OwnerName
         var sets: [Records] = []
@@ -23,13 +23,13 @@ struct ZoneFileContents {
     var soa: (origin: OwnerName, data: Zone.SOA, rdata: [UInt8])?
     private var indexes: [OwnerName: Int] = [:]
 
-    /// Makes room for the names of a file of that length, at a guess of one name in 128 octets.
+    /// Reserves capacity for a file of this size, assuming one name per 128 bytes.
     init(fileOctets: Int = 0) {
         indexes.reserveCapacity(fileOctets / 128)
         owners.reserveCapacity(fileOctets / 128)
     }
 
-    /// The number of an owner name, a new one when it has none yet.
+    /// Returns an owner name's index, adding the name if necessary.
     mutating func index(of name: OwnerName) -> Int {
         if let known = indexes[name] { return known }
         indexes[name] = owners.count
@@ -52,7 +52,7 @@ struct ZoneFileContents {
 }
 
 extension ZoneFileParser {
-    /// Checks the records as a whole and makes the zone.
+    /// Validates the collected records and builds the zone.
     mutating func finish() throws(ZoneFileProblem) -> Zone {
         let start = Place(file: 0, line: 1)
         guard let (origin, soa, _) = contents.soa else {
@@ -93,7 +93,7 @@ extension ZoneFileParser {
         return Zone(origin: origin, soa: soa, rrsets: rrsets, warnings: warnings)
     }
 
-    /// An alias stands alone at its name, signatures and their kin aside (RFC 1034 §3.6.2, RFC 4035 §2.5).
+    /// Checks that a CNAME has no other data at its name except DNSSEC records (RFC 1034 §3.6.2, RFC 4035 §2.5).
     private func checkAliases(_ owner: ZoneFileContents.Owner, origin: OwnerName) throws(ZoneFileProblem) {
         guard let alias = owner.sets.first(where: { $0.type == .cname }) else { return }
         guard owner.name != origin else {
@@ -110,7 +110,7 @@ extension ZoneFileParser {
         }
     }
 
-    /// The data without repetitions, whatever the letter case of names in them.
+    /// Removes duplicate RDATA, ignoring the letter case of names.
     private static func distinct(_ rdata: [[UInt8]], type: RRType) -> [[UInt8]] {
         guard rdata.count > 1 else { return rdata }
         var seen: Set<[UInt8]> = []

@@ -1,17 +1,18 @@
 package import DNSWire
 
-/// What the name of a zone file says. BIND's users call them `NAME.zone`, `db.NAME` or `NAME.db`.
+/// The meaning of a file's name under the BIND conventions `NAME.zone`, `db.NAME` and `NAME.db`.
 package enum ZoneFileName: Hashable, Sendable {
-    /// The zone's name. `db.NAME.zone` has a second one, `db.NAME`, which it means beside a file of `NAME`.
+    /// The file is named after a zone. `db.NAME.zone` can also mean the zone `db.NAME` (`second`), if another file
+    /// holds `NAME`.
     case zone(OwnerName, second: OwnerName?)
-    /// A zone file's name that does not say which zone: `db.192.168.1` may be that of any part of the network.
+    /// A zone file whose name does not identify the zone, such as `db.192.168.1`.
     case unclear
-    /// A copy that an editor, a package or a server has left.
+    /// A backup or temporary file from an editor, a package manager or a server.
     case copy
-    /// Not called as zone files are.
+    /// Not a zone file name.
     case other
 
-    /// Reads a file's name, with or without the path of its folder. Letter case does not count.
+    /// Classifies a file name or path, ignoring letter case.
     package init(_ file: String) {
         let name = file.split(separator: "/").last.map { $0.lowercased() } ?? ""
         let ending = Self.endings.first { name.hasSuffix($0) }
@@ -30,7 +31,7 @@ package enum ZoneFileName: Hashable, Sendable {
 
     private static let prefix = "db."
     private static let endings = [".zone", ".db"]
-    /// Last parts of the names of copies. No top-level domain is among them.
+    /// The extensions of backup and temporary files. None is a top-level domain.
     private static let copyEndings: Set<Substring> = [
         "bak", "backup", "old", "orig", "rej", "swp", "swo", "tmp", "disabled", "jnl", "jbk", "signed", "raw",
         "dpkg-old", "dpkg-new", "dpkg-dist", "dpkg-tmp", "dpkg-bak", "ucf-old", "ucf-new", "ucf-dist", "rpmsave",
@@ -45,7 +46,7 @@ package enum ZoneFileName: Hashable, Sendable {
         if name.hasPrefix(".") || name.hasPrefix("#") || name.hasSuffix("~") { return true }
         let parts = name.split(separator: ".")
         guard let last = parts.last else { return false }
-        // `db.example.test.1` is a copy that somebody keeps, `db.192.168.1` a zone of addresses.
+        // `db.example.test.1` is a numbered backup, but `db.192.168.1` is a reverse zone.
         return copyEndings.contains(last) || (isNumber(last) && !parts.dropFirst().allSatisfy(isNumber))
     }
 

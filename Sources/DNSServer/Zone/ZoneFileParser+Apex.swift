@@ -1,10 +1,10 @@
 package import DNSWire
 
 extension ZoneFileParser {
-    /// The zone that a file holds, whatever else is wrong with it: the owner of its SOA record. Nil when there is none.
-    /// O(length) up to that record.
+    /// Returns the owner of a file's SOA record without validating the rest, or nil if there is none. Reads only up to
+    /// that record.
     ///
-    /// - Parameter origin: what names are relative to until a `$ORIGIN`.
+    /// - Parameter origin: The origin until the first `$ORIGIN`.
     package static func apex(_ octets: [UInt8], origin: OwnerName) -> OwnerName? {
         var lexer = MasterFileLexer(octets)
         var origin = origin
@@ -57,7 +57,8 @@ extension ZoneFileParser {
         return written
     }
 
-    /// Whether these are TTL, class, type and data of an SOA record. Prose may hold the word, but no serial behind it.
+    /// Whether the tokens are the TTL, class, type and RDATA of an SOA record. Checking the serial rules out prose that
+    /// contains "SOA".
     private static func isSOA(_ tokens: ArraySlice<TextToken>) -> Bool {
         let record = tokens.drop { NumberText.seconds($0.octets) != nil || RRClass(octets: $0.octets) != nil }
         guard let type = record.first, RRType(octets: type.octets) == .soa else { return false }

@@ -1,7 +1,7 @@
 import DNSWire
 
 extension ZoneFileParser {
-    /// Reads an entry that begins with a dollar sign.
+    /// Parses a `$` directive.
     mutating func readControl(_ tokens: [TextToken], _ open: IncludedFile.Reader) throws(ZoneFileProblem) {
         let name = tokens[0].text.uppercased()
         let last = tokens.last?.text ?? ""
@@ -15,7 +15,7 @@ extension ZoneFileParser {
             guard tokens.count == 2 else { throw problem(name, last, "one duration such as 3600 or 1h") }
             defaultTTL = try readTTL(tokens[1], field: name)
         case "$DATE":
-            // When a secondary wrote the file: BIND takes it, and counts nothing from it for a zone of its own.
+            // The time at which a secondary wrote the file. BIND accepts it and ignores it for a primary zone.
             guard tokens.count == 2 else { throw problem(name, last, "one timestamp as YYYYMMDDHHmmSS") }
         case "$INCLUDE": try include(tokens, open)
         case "$GENERATE": try generate(tokens)
@@ -23,7 +23,8 @@ extension ZoneFileParser {
         }
     }
 
-    /// `$INCLUDE file [origin]` (RFC 1035 §5.1). Origin and owner are afterwards what they were; a `$TTL` stays.
+    /// Handles `$INCLUDE file [origin]` (RFC 1035 §5.1). The origin and owner are restored afterwards, but a `$TTL`
+    /// persists.
     private mutating func include(_ tokens: [TextToken], _ open: IncludedFile.Reader) throws(ZoneFileProblem) {
         guard (2...3).contains(tokens.count) else {
             throw problem("$INCLUDE", tokens.last?.text ?? "", "a file name and an optional origin")
@@ -51,7 +52,7 @@ extension ZoneFileParser {
         (origin, lastOwner, place) = before
     }
 
-    /// `$GENERATE range owner [ttl] [class] type data`, BIND's own: a record for each number of the range.
+    /// Handles BIND's `$GENERATE range owner [ttl] [class] type data`, which adds one record per number in the range.
     private mutating func generate(_ tokens: [TextToken]) throws(ZoneFileProblem) {
         guard tokens.count >= 5 else {
             throw problem("$GENERATE", tokens.last?.text ?? "", "a range, an owner, a type and its data")
@@ -87,7 +88,7 @@ extension ZoneFileParser {
         return text
     }
 
-    /// The items of data that was generated.
+    /// Tokenizes generated RDATA.
     private func items(_ data: [UInt8]) throws(ZoneFileProblem) -> [TextToken] {
         var tokens: [TextToken] = []
         var lexer = MasterFileLexer(data)

@@ -1,31 +1,31 @@
 package import DNSWire
 
-/// Reads zone files in master format (RFC 1035 §5, RFC 2308 §4, RFC 3597 §5) into zones, as BIND reads them.
+/// A BIND-compatible parser for zone files in master format (RFC 1035 §5, RFC 2308 §4, RFC 3597 §5).
 ///
-/// Understands `$ORIGIN`, `$TTL`, `$INCLUDE`, `$GENERATE`, `@`, relative names, blank owners, units in times, TTL and
-/// class in either order, parentheses, quotes, comments, escapes, unknown types. Records of other zones are left out
-/// with a warning. The first problem ends the reading; a zone is whole or not at all. O(length).
+/// It supports `$ORIGIN`, `$TTL`, `$INCLUDE`, `$GENERATE`, `@`, relative names, blank owners, time units, TTL and class
+/// in either order, parentheses, quotes, comments, escapes and unknown types. Out-of-zone records are skipped with a
+/// warning. The first error rejects the whole zone. O(length).
 package struct ZoneFileParser {
-    /// The most octets of a file, with those that it includes and what it generates.
+    /// The maximum size of a zone in bytes, including included files and generated text.
     package static let fileOctetsMax = 256 << 20
-    /// The most records of a zone.
+    /// The maximum number of records in a zone.
     package static let recordsMax = 4_000_000
-    /// The most warnings that are kept of a zone.
+    /// The maximum number of warnings reported per zone.
     package static let warningsMax = 100
     /// TTLs have 31 bits (RFC 2181 §8).
     static let ttlMax: UInt32 = 0x7fff_ffff
 
-    /// A line of one of the files.
+    /// A source location.
     struct Place: Hashable {
-        /// Its number among `files`.
+        /// The index in `files`.
         var file: Int
-        /// From 1.
+        /// The one-based line number.
         var line: Int
     }
 
-    /// The names of all files that were opened, the zone's own first.
+    /// The paths of all opened files, starting with the zone file.
     var files: [String]
-    /// Where the entry begins that is being read.
+    /// The location of the current entry.
     var place = Place(file: 0, line: 1)
     var contents = ZoneFileContents()
     var warnings: [ZoneFileProblem] = []
@@ -35,7 +35,7 @@ package struct ZoneFileParser {
     var defaultTTL: UInt32?
     private var lastTTL: UInt32?
     var lastOwner: Int?
-    /// How many files are open, each included by the one before.
+    /// The current nesting depth of includes.
     var depth = 0
     private var octetsRead = 0
 
@@ -44,10 +44,10 @@ package struct ZoneFileParser {
         self.origin = origin
     }
 
-    /// Reads one file whose bytes are `octets`; `file` is its name for messages.
+    /// Parses a zone file. `file` is its path, and `open` reads included files.
     ///
-    /// Until a `$ORIGIN`, names are relative to `origin` or, without one, to the file's own name:
-    /// `zones/example.test.zone` holds `example.test`. Files that it includes are asked for by `open`.
+    /// Until a `$ORIGIN`, names are relative to `origin` or, if that is nil, to the file's name:
+    /// `zones/example.test.zone` holds `example.test`.
     package static func parse(
         _ octets: [UInt8], file: String, origin: OwnerName? = nil, open: IncludedFile.Reader = IncludedFile.none
     ) throws(ZoneFileProblem) -> Zone {
@@ -57,13 +57,13 @@ package struct ZoneFileParser {
         return try parser.finish()
     }
 
-    /// The zone that a file is called after; the root when its name says none.
+    /// Returns the zone that a file is named after, or the root if there is none.
     static func origin(ofFile file: String) -> OwnerName {
         if case .zone(let zone, _) = ZoneFileName(file) { return zone }
         return .root
     }
 
-    /// Reads the entries of the file that `place` names.
+    /// Parses the entries of the file that `place` refers to.
     mutating func read(_ octets: [UInt8], _ open: IncludedFile.Reader) throws(ZoneFileProblem) {
         try count(octets: octets.count)
         let file = place.file
@@ -75,10 +75,10 @@ package struct ZoneFileParser {
         }
     }
 
-    /// How much may still be read.
+    /// The number of bytes left before the size limit.
     var octetsLeft: Int { Self.fileOctetsMax - octetsRead }
 
-    /// Notes octets that were read or generated; an error when there are too many.
+    /// Counts bytes that were read or generated, and throws if they exceed the size limit.
     mutating func count(octets: Int) throws(ZoneFileProblem) {
         guard octets <= octetsLeft else {
             throw problem("zone size", "\(octetsRead + octets) bytes", "at most \(Self.fileOctetsMax)")
@@ -131,7 +131,7 @@ package struct ZoneFileParser {
         }
     }
 
-    /// Takes a type from the front of `tokens`.
+    /// Consumes a record type from `tokens`.
     func readType(_ tokens: inout ArraySlice<TextToken>) throws(ZoneFileProblem) -> RRType {
         guard let token = tokens.popFirst() else { throw problem("type", "", "a record type") }
         guard !token.isQuoted, let type = RRType(octets: token.octets) else {
@@ -141,7 +141,7 @@ package struct ZoneFileParser {
         return type
     }
 
-    /// The number of the owner; entries of one owner mostly follow each other.
+    /// Returns the owner's index. It checks the previous owner first, because its entries are usually adjacent.
     mutating func ownerIndex(_ token: TextToken) throws(ZoneFileProblem) -> Int {
         let name = try readName(token, field: "owner")
         if let lastOwner, contents.owners[lastOwner].name == name { return lastOwner }
@@ -156,7 +156,7 @@ package struct ZoneFileParser {
         }
     }
 
-    /// Takes a TTL and a class, either first, both optional, from the front of `tokens`.
+    /// Consumes an optional TTL and an optional class, in either order.
     mutating func readTTLAndClass(_ tokens: inout ArraySlice<TextToken>) throws(ZoneFileProblem) -> UInt32? {
         var ttl: UInt32?
         var hasClass = false
@@ -178,7 +178,7 @@ package struct ZoneFileParser {
         let expected = "at most \(Self.ttlMax) seconds, as a number or a duration such as 1h30m"
         guard let seconds = NumberText.seconds(token.octets) else { throw problem(field, token.text, expected) }
         guard seconds <= Self.ttlMax else {
-            // What a TTL with its top bit set means (RFC 2181 §8).
+            // A TTL with its top bit set is treated as 0 (RFC 2181 §8).
             warn(field, token.text, expected + "; using 0")
             return 0
         }
@@ -191,7 +191,7 @@ package struct ZoneFileParser {
         }
         var ttl = ttl ?? defaultTTL ?? lastTTL
         if type == .soa, ttl == nil, let soa = try? SOAData(rdata: rdata) {
-            // BIND's rule for files from before there was a $TTL.
+            // BIND's rule for files that predate `$TTL`.
             defaultTTL = min(soa.minimum, Self.ttlMax)
             ttl = defaultTTL
         }
@@ -204,7 +204,7 @@ package struct ZoneFileParser {
         }
     }
 
-    /// Transfers and exports end with the record that they began with.
+    /// Sets the zone's SOA. An identical second one is tolerated, because zone transfers and exports end with it.
     private mutating func addSOA(owner: OwnerName, ttl: UInt32, rdata: [UInt8]) throws(ZoneFileProblem) {
         guard let known = contents.soa else {
             contents.soa = (try? SOAData(rdata: rdata)).map { (owner, Zone.SOA($0, ttl: ttl), rdata) }
@@ -222,14 +222,15 @@ package struct ZoneFileParser {
 }
 
 extension ZoneFileParser {
-    /// A problem on the given line of the file that is being read, or in the entry.
+    /// Creates a problem in the current file, at `line` or else at the current entry.
     func problem(_ field: String, _ value: String, _ expected: String, line: Int? = nil) -> ZoneFileProblem {
         problem(field, value, expected, at: Place(file: place.file, line: line ?? place.line))
     }
 
     func problem(_ field: String, _ value: String, _ expected: String, at place: Place) -> ZoneFileProblem {
         let file = files[place.file]
-        // A zone may include whatever the server may read; logs and status show nothing of what lies elsewhere.
+        // A zone can include any file that the server can read, so don't leak text from outside its folder into logs or
+        // status.
         let isShown = place.file == 0 || value.isEmpty || IncludedFile.isBeside(files[0], file)
         return ZoneFileProblem(
             file: file, line: place.line, field: field, value: isShown ? value : "…", expected: expected)

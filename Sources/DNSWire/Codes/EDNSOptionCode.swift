@@ -4,7 +4,7 @@ public struct EDNSOptionCode: RawRepresentable, Hashable, Sendable, BitwiseCopya
     /// The number on the wire.
     public let rawValue: UInt16
 
-    /// Takes any number; unknown ones are kept.
+    /// Creates a code from any number, including unassigned ones.
     @inlinable
     public init(rawValue: UInt16) { self.rawValue = rawValue }
 }
@@ -22,6 +22,6 @@ extension EDNSOptionCode {
     public static let padding = EDNSOptionCode(rawValue: 12)
     /// Extended DNS error (RFC 8914).
     public static let extendedError = EDNSOptionCode(rawValue: 15)
-    /// SkyDNS's mark on queries it sends to stub zones, so that a query does not go round for ever.
+    /// The option that SkyDNS adds to queries it forwards to stub zones, to detect forwarding loops.
     public static let stubLoop = EDNSOptionCode(rawValue: 65011)
 }

@@ -1,16 +1,16 @@
-/// What kind of request a message is: four bits of the header (RFC 6895 §2.2).
+/// The four-bit header field that gives the kind of request (RFC 6895 §2.2).
 @frozen
 public struct Opcode: RawRepresentable, Hashable, Sendable, BitwiseCopyable {
     /// The number on the wire.
     public let rawValue: UInt8
 
-    /// Takes any number; unknown ones are kept.
+    /// Creates an opcode from any number, including unassigned ones.
     @inlinable
     public init(rawValue: UInt8) { self.rawValue = rawValue }
 }
 
 extension Opcode {
-    /// A question (RFC 1035).
+    /// A standard query (RFC 1035).
     public static let query = Opcode(rawValue: 0)
     /// Inverse query, obsolete (RFC 3425).
     public static let iquery = Opcode(rawValue: 1)

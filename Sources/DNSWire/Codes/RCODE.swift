@@ -4,17 +4,17 @@ public struct RCODE: RawRepresentable, Hashable, Sendable, BitwiseCopyable {
     /// The number on the wire.
     public let rawValue: UInt16
 
-    /// Takes any number; unknown ones are kept.
+    /// Creates a code from any number, including unassigned ones.
     @inlinable
     public init(rawValue: UInt16) { self.rawValue = rawValue }
 }
 
 extension RCODE {
-    /// No error; with no answer it means NODATA.
+    /// No error. With an empty answer section, this means NODATA.
     public static let noError = RCODE(rawValue: 0)
     /// The query could not be understood.
     public static let formErr = RCODE(rawValue: 1)
-    /// The server could not do it.
+    /// The server failed to process the query.
     public static let servFail = RCODE(rawValue: 2)
     /// The name does not exist.
     public static let nxDomain = RCODE(rawValue: 3)
@@ -37,10 +37,10 @@ extension RCODE {
     /// Missing or wrong server cookie (RFC 7873).
     public static let badCookie = RCODE(rawValue: 23)
 
-    /// The part in the header's last four bits.
+    /// The low four bits, which go in the header.
     @inlinable
     public var headerBits: UInt16 { rawValue & 0x0f }
-    /// The part in the first octet of the OPT record's TTL field.
+    /// The high eight bits, which go in the first octet of the OPT record's TTL field.
     @inlinable
     public var extendedBits: UInt8 { UInt8(truncatingIfNeeded: rawValue >> 4) }
 }

@@ -4,7 +4,7 @@ public struct RRClass: RawRepresentable, Hashable, Sendable, BitwiseCopyable {
     /// The number on the wire.
     public let rawValue: UInt16
 
-    /// Takes any number; unknown ones are kept.
+    /// Creates a class from any number, including unassigned ones.
     @inlinable
     public init(rawValue: UInt16) { self.rawValue = rawValue }
 }
@@ -12,11 +12,11 @@ public struct RRClass: RawRepresentable, Hashable, Sendable, BitwiseCopyable {
 extension RRClass {
     /// Internet.
     public static let `in` = RRClass(rawValue: 1)
-    /// CHAOS: the class of `version.bind` and its like.
+    /// CHAOS, used for queries such as `version.bind`.
     public static let ch = RRClass(rawValue: 3)
     /// Hesiod.
     public static let hs = RRClass(rawValue: 4)
-    /// No class: deletes and prerequisites of updates (RFC 2136).
+    /// NONE, used in the deletes and prerequisites of dynamic updates (RFC 2136).
     public static let none = RRClass(rawValue: 254)
     /// Any class (RFC 1035 §3.2.5).
     public static let any = RRClass(rawValue: 255)
@@ -27,12 +27,12 @@ extension RRClass: CustomStringConvertible {
         Mnemonic("IN"): .in, Mnemonic("CH"): .ch, Mnemonic("HS"): .hs, Mnemonic("NONE"): .none, Mnemonic("ANY"): .any,
     ]
 
-    /// Reads a mnemonic in any letter case or `CLASS32` (RFC 3597 §5); nil for anything else.
+    /// Parses a case-insensitive mnemonic or the `CLASS32` notation (RFC 3597 §5). Returns nil for anything else.
     public init?(name: String) {
         self.init(octets: Array(name.utf8)[...])
     }
 
-    /// Reads a class as `init(name:)` does, from octets.
+    /// Like `init(name:)`, but parses octets.
     public init?(octets: ArraySlice<UInt8>) {
         guard let name = Mnemonic(octets: octets) else { return nil }
         if let known = Self.byName[name] {

@@ -4,7 +4,7 @@ public struct RRType: RawRepresentable, Hashable, Sendable, BitwiseCopyable {
     /// The number on the wire.
     public let rawValue: UInt16
 
-    /// Takes any number; unknown ones are kept.
+    /// Creates a type from any number, including unassigned ones.
     @inlinable
     public init(rawValue: UInt16) { self.rawValue = rawValue }
 }
@@ -26,7 +26,7 @@ extension RRType {
     public static let mx = RRType(rawValue: 15)
     /// Text (RFC 1035 §3.3.14).
     public static let txt = RRType(rawValue: 16)
-    /// Signatures over a transaction are of this type with type covered 0: SIG(0) (RFC 2931).
+    /// SIG. With a type covered of 0, it is a SIG(0) transaction signature (RFC 2931).
     public static let sig0 = RRType(rawValue: 24)
     /// Key of a zone, host or user, obsolete for zones (RFC 2535 §3).
     public static let key = RRType(rawValue: 25)
@@ -46,19 +46,19 @@ extension RRType {
     public static let sshfp = RRType(rawValue: 44)
     /// Signature of an RRset (RFC 4034 §3).
     public static let rrsig = RRType(rawValue: 46)
-    /// Next name and types (RFC 4034 §4).
+    /// Authenticated denial of existence (RFC 4034 §4).
     public static let nsec = RRType(rawValue: 47)
     /// Zone key (RFC 4034 §2).
     public static let dnskey = RRType(rawValue: 48)
-    /// Hashed next name (RFC 5155 §3).
+    /// Hashed authenticated denial of existence (RFC 5155 §3).
     public static let nsec3 = RRType(rawValue: 50)
-    /// Parameters of hashed names (RFC 5155 §4).
+    /// NSEC3 parameters (RFC 5155 §4).
     public static let nsec3param = RRType(rawValue: 51)
     /// TLS certificate association (RFC 6698).
     public static let tlsa = RRType(rawValue: 52)
-    /// DS wanted by the child (RFC 7344).
+    /// Child copy of DS (RFC 7344).
     public static let cds = RRType(rawValue: 59)
-    /// DNSKEY wanted by the child (RFC 7344).
+    /// Child copy of DNSKEY (RFC 7344).
     public static let cdnskey = RRType(rawValue: 60)
     /// Service binding (RFC 9460).
     public static let svcb = RRType(rawValue: 64)
@@ -72,9 +72,9 @@ extension RRType {
     public static let tkey = RRType(rawValue: 249)
     /// Transaction signature (RFC 8945).
     public static let tsig = RRType(rawValue: 250)
-    /// Query for the changes of a zone (RFC 1995).
+    /// Incremental zone transfer (RFC 1995).
     public static let ixfr = RRType(rawValue: 251)
-    /// Query for a whole zone (RFC 5936).
+    /// Full zone transfer (RFC 5936).
     public static let axfr = RRType(rawValue: 252)
     /// Query for mailbox records, obsolete (RFC 1035 §3.2.3).
     public static let mailb = RRType(rawValue: 253)
@@ -82,29 +82,30 @@ extension RRType {
     public static let maila = RRType(rawValue: 254)
     /// Query for all types (RFC 8482).
     public static let any = RRType(rawValue: 255)
-    /// Who may issue certificates (RFC 8659).
+    /// Certification authority authorization (RFC 8659).
     public static let caa = RRType(rawValue: 257)
 }
 
 extension RRType: CustomStringConvertible {
-    /// The types that are asked for or carried along, but never stored.
+    /// The query types and meta-types, which are never stored in a zone.
     private static let questions: [(RRType, String)] = [
         (.opt, "OPT"), (.nxname, "NXNAME"), (.tkey, "TKEY"), (.tsig, "TSIG"), (.ixfr, "IXFR"), (.axfr, "AXFR"),
         (.mailb, "MAILB"), (.maila, "MAILA"), (.any, "ANY"),
     ]
-    /// The types with a mnemonic of their own; every other one is written TYPEnnn.
+    /// All types that have a mnemonic. Other types are written as TYPEnnn.
     private static let mnemonics =
         questions + KnownTypes.all.map { (RRType(rawValue: $0.number), $0.mnemonic) }
     private static let byName = Dictionary(
         uniqueKeysWithValues: (mnemonics + [(.any, "*")]).map { (Mnemonic($1), $0) })
     private static let names = Dictionary(uniqueKeysWithValues: mnemonics)
 
-    /// Reads a mnemonic in any letter case, `*` for ANY, or `TYPE65400` (RFC 3597 §5); nil for anything else.
+    /// Parses a case-insensitive mnemonic, `*` for ANY, or the `TYPE65400` notation (RFC 3597 §5). Returns nil for
+    /// anything else.
     public init?(name: String) {
         self.init(octets: Array(name.utf8)[...])
     }
 
-    /// Reads a type as `init(name:)` does, from octets.
+    /// Like `init(name:)`, but parses octets.
     public init?(octets: ArraySlice<UInt8>) {
         guard let name = Mnemonic(octets: octets) else { return nil }
         if let known = Self.byName[name] {
@@ -121,6 +122,6 @@ extension RRType: CustomStringConvertible {
     /// The same as `name`.
     public var description: String { name }
 
-    /// True for types that are asked for or carried along but never stored in a zone (RFC 6895 §3.1).
+    /// Whether this is a query type or meta-type, which is never stored in a zone (RFC 6895 §3.1).
     public var isMeta: Bool { self == .opt || (128...255).contains(rawValue) || rawValue == 0 }
 }

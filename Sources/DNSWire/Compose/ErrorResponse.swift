@@ -1,14 +1,17 @@
-/// Answers that hold no data: the header, the question when there is a usable one, and OPT when the query had one.
+/// Writes responses without records: the header, the question if it is valid, and an OPT record if the query had one.
 public enum ErrorResponse {
-    /// UDP payload size told to clients (DNS flag day 2020, RFC 9715 §3.1).
+    /// The UDP payload size advertised to clients (DNS flag day 2020, RFC 9715 §3.1).
     public static let advertisedPayloadSize: UInt16 = 1232
-    /// The most octets `write` needs: header, longest question, OPT with an extended error.
+    /// The maximum number of octets that `write` produces: the header, the longest question, and OPT with an extended
+    /// error.
     public static let lengthMax = 12 + 259 + 17
 
-    /// Writes the error answer to `query`, which was parsed from `message`, at the start of `out`.
+    /// Writes an error response to `query`, which was parsed from `message`, at the start of `out`.
     ///
-    /// Copies id, opcode, RD and the question; sets QR, and RA when asked to. AA stays clear. Returns the octets
-    /// written, or 0 when `out` is too small. Allocates nothing.
+    /// Copies the ID, opcode, RD and question. Sets QR, and RA if `recursionAvailable` is true; AA stays clear. Does
+    /// not allocate.
+    ///
+    /// - Returns: The number of octets written, or 0 if `out` is too small.
     public static func write(
         _ query: ParsedQuery, message: RawSpan, rcode: RCODE, extendedError: ExtendedErrorCode? = nil,
         recursionAvailable: Bool = false, into out: inout MutableRawSpan
@@ -42,13 +45,16 @@ public enum ErrorResponse {
     }
 }
 
-/// The OPT record of an answer (RFC 6891 §6.1.2).
+/// Writes the OPT record of a response (RFC 6891 §6.1.2).
 public enum OPTRecord {
-    /// Octets of the record without options.
+    /// The length of the record without options, in octets.
     public static let fixedLength = 11
 
-    /// Writes the record without its options at `at`. Returns the offset where `optionsLength` octets of options go.
-    /// The caller has made sure of the space. Version 0; of the flags only DO is copied.
+    /// Writes the fixed part of the record at `at`, with EDNS version 0 and no flags other than DO.
+    ///
+    /// The caller must ensure that there is enough space.
+    ///
+    /// - Returns: The offset at which the caller must write `optionsLength` octets of options.
     @inlinable
     public static func write(
         rcode: RCODE, dnssecOK: Bool, optionsLength: Int, at: Int, into out: inout MutableRawSpan

@@ -1,20 +1,20 @@
 import Basics
 
-/// Remembers where names stand in a message that is being written, so that later ones can point to them.
+/// Compresses names by tracking where earlier names were written in the message.
 ///
-/// Names match whatever their letter case (RFC 1035 §4.1.4, RFC 4343 §3). A hash finds a candidate, the octets
-/// decide. Holds at most one entry for every label written below offset 16,384.
+/// Matching is case-insensitive (RFC 1035 §4.1.4, RFC 4343 §3): a hash finds a candidate, and comparing octets confirms
+/// it. The table holds at most one entry for each label written below offset 16,384.
 struct NameCompressor {
-    /// Where a suffix with this hash was written first.
+    /// The offset of the first occurrence of each name suffix, by hash.
     private var offsets: [UInt64: UInt16] = [:]
     /// The hashes in the order of their offsets, for rollback.
     private var written: [(hash: UInt64, offset: Int)] = []
 
-    /// Pointers have 14 bits.
+    /// The largest offset that fits in a 14-bit compression pointer.
     private static let offsetMax = 0x3fff
 
-    /// Appends `name` to `message`, pointing to its longest suffix that is there already when `compress` is true. What
-    /// is written becomes a target for later names either way.
+    /// Appends `name` to `message`. If `compress` is true, the longest suffix already in the message is replaced by a
+    /// pointer. Either way, later names can point to the labels written.
     mutating func append(_ name: ArraySlice<UInt8>, compress: Bool, to message: inout [UInt8]) {
         var labelStarts: [Int] = []
         var at = name.startIndex
@@ -40,7 +40,7 @@ struct NameCompressor {
         message.append(0)
     }
 
-    /// Forgets names at `length` and beyond, where the message is about to be cut.
+    /// Forgets the names at or after offset `length`, because the message is being truncated there.
     mutating func rollBack(to length: Int) {
         while let last = written.last, last.offset >= length {
             offsets[last.hash] = nil
@@ -59,7 +59,7 @@ struct NameCompressor {
         return hashes
     }
 
-    /// Whether the name that was written at `offset` is `suffix`. Pointers in `message` are this type's own.
+    /// Returns whether the name at `offset` equals `suffix`. All pointers in `message` were written by this type.
     private static func matches(_ suffix: ArraySlice<UInt8>, at offset: Int, in message: [UInt8]) -> Bool {
         var here = offset
         var left = suffix

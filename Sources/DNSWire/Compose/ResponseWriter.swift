@@ -1,13 +1,14 @@
-/// Composes one message within a size limit: sections in order, compressed names, whole records or none, room for OPT
-/// set aside from the start.
+/// Builds a DNS message within a size limit.
 ///
-/// For answers that are not precomposed: forwarded and cached ones, chains, the client's queries, tests. Allocates.
+/// Sections are written in order, names are compressed, each record is added whole or not at all, and space for the OPT
+/// record is reserved up front. The writer allocates, so it is for messages that are not precomposed: forwarded and
+/// cached answers, CNAME chains, client queries and tests.
 public struct ResponseWriter: Sendable {
     /// The response code; it may change until `finish`. Codes above 15 need EDNS and become SERVFAIL without it.
     public var rcode: RCODE
     /// The header's flags; opcode and response code bits are set by `finish`.
     public var flags: MessageFlags
-    /// The octets the message may have, the OPT record included.
+    /// The maximum size of the message in octets, including the OPT record.
     public let limit: Int
 
     private let opcode: Opcode
@@ -18,10 +19,10 @@ public struct ResponseWriter: Sendable {
     private var questionCount = 0
     private var counts = [0, 0, 0]
 
-    /// Starts a message of at most `limit` octets (512 to 65,535; other limits are moved to the nearer end).
+    /// Starts a message of at most `limit` octets. The limit is clamped to the range 512 to 65,535.
     ///
-    /// The question is written as it is, letter case kept. OPT options that do not fit beside header and question are
-    /// left out from the last one on.
+    /// The question keeps its letter case. EDNS options that do not fit with the header and question are dropped,
+    /// starting with the last.
     public init(
         limit: Int, id: UInt16, flags: MessageFlags = .response, opcode: Opcode = .query, rcode: RCODE = .noError,
         question: Question? = nil, edns: EDNS? = nil
@@ -49,19 +50,18 @@ public struct ResponseWriter: Sendable {
         self.edns = edns
     }
 
-    /// The octets left for records.
+    /// The number of octets still available for records.
     public var room: Int { limit - octets.count - (edns?.wireLength ?? 0) }
 
     /// The number of records in a section so far.
     public func count(of section: MessageSection) -> Int { counts[section.rawValue] }
 
-    /// Adds a record whose RDATA is uncompressed and has the form of its type; other RDATA is copied as it is.
+    /// Adds a record with uncompressed RDATA. RDATA that is not valid for its type is copied verbatim.
     ///
-    /// Returns false, and leaves the message as it was, when the record does not fit. TC is set then, unless the
-    /// record was for the additional section, which clients can do without (RFC 2181 §9). Names in RDATA are
-    /// compressed for the types of RFC 1035 only (RFC 3597 §4).
+    /// If the record does not fit, returns false without adding it and sets TC, except for the additional section,
+    /// which is optional (RFC 2181 §9). Names in RDATA are compressed only for the types of RFC 1035 (RFC 3597 §4).
     ///
-    /// - Precondition: sections come in their order.
+    /// - Precondition: Sections are written in order.
     @discardableResult
     public mutating func append(
         _ section: MessageSection, owner: some WireName, type: RRType, rrClass: RRClass = .in, ttl: UInt32,
@@ -90,7 +90,7 @@ public struct ResponseWriter: Sendable {
         return true
     }
 
-    /// Adds a record that stands on its own; see `append(_:owner:type:rrClass:ttl:rdata:)`.
+    /// Adds a record. See `append(_:owner:type:rrClass:ttl:rdata:)`.
     @discardableResult
     public mutating func append(_ section: MessageSection, _ record: ResourceRecord) -> Bool {
         append(
@@ -98,7 +98,7 @@ public struct ResponseWriter: Sendable {
             rdata: record.rdata)
     }
 
-    /// Removes all records and sets TC, for answers of which a part would mislead.
+    /// Removes all records and sets TC. Use it when a partial answer would be misleading.
     public mutating func truncate() {
         let end = questionCount == 0 ? 12 : questionEnd
         octets.removeSubrange(end...)
@@ -108,7 +108,7 @@ public struct ResponseWriter: Sendable {
         flags.insert(.truncated)
     }
 
-    /// The whole message.
+    /// Completes the header, appends the OPT record and returns the message.
     public consuming func finish() -> [UInt8] {
         var code = rcode
         if edns == nil, code.rawValue > 15 { code = .servFail }
@@ -133,7 +133,7 @@ public struct ResponseWriter: Sendable {
         let span = rdata.span.octets
         var at = 0
         for field in fields {
-            // The form was checked above, so every field has its end.
+            // The RDATA was validated above, so `fieldEnd` cannot return nil.
             let end = RDATAForm.fieldEnd(field, in: span, at: at, end: rdata.count, pointersAllowed: false) ?? at
             switch field {
             case .compressedName: names.append(rdata[at..<end], compress: true, to: &octets)

@@ -1,4 +1,4 @@
-/// A question: what a query asks (RFC 1035 §4.1.2).
+/// An entry in the question section (RFC 1035 §4.1.2).
 public struct Question: Hashable, Sendable {
     /// The QNAME, letter case as sent.
     public var name: DomainName
@@ -7,7 +7,7 @@ public struct Question: Hashable, Sendable {
     /// The QCLASS.
     public var rrClass: RRClass
 
-    /// A question of the Internet class unless told otherwise.
+    /// Creates a question. The class defaults to IN.
     public init(name: DomainName, type: RRType, rrClass: RRClass = .in) {
         self.name = name
         self.type = type
@@ -15,7 +15,7 @@ public struct Question: Hashable, Sendable {
     }
 }
 
-/// A record that stands on its own: no part of it points into a message.
+/// A self-contained resource record, with no compression pointers into a message.
 public struct ResourceRecord: Hashable, Sendable {
     /// The owner name, letter case as sent.
     public var owner: DomainName
@@ -23,12 +23,12 @@ public struct ResourceRecord: Hashable, Sendable {
     public var type: RRType
     /// The record's class.
     public var rrClass: RRClass
-    /// Seconds the record may be cached; longer ones are read as 2^31 - 1 (RFC 8767 §4).
+    /// The TTL in seconds. When a message is parsed, larger values are clamped to 2^31 - 1 (RFC 8767 §4).
     public var ttl: UInt32
-    /// The RDATA with all names written out.
+    /// The RDATA, with all names uncompressed.
     public var rdata: [UInt8]
 
-    /// A record of the Internet class unless told otherwise.
+    /// Creates a record. The class defaults to IN.
     public init(owner: DomainName, type: RRType, rrClass: RRClass = .in, ttl: UInt32, rdata: [UInt8]) {
         self.owner = owner
         self.type = type
@@ -40,18 +40,18 @@ public struct ResourceRecord: Hashable, Sendable {
 
 /// The parts of a message that hold records.
 public enum MessageSection: Int, Comparable, Hashable, Sendable, CaseIterable {
-    /// What was asked for.
+    /// Records that answer the question.
     case answer
-    /// Where the answer comes from, or the SOA of a negative one.
+    /// The zone's name servers, or the SOA record of a negative answer.
     case authority
-    /// What the client will probably ask for next.
+    /// Related records that the client is likely to need next.
     case additional
 
-    /// The order in a message.
+    /// Orders sections as they appear in a message.
     public static func < (a: MessageSection, b: MessageSection) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// What an OPT record says (RFC 6891 §6.1.3), its response code bits left out.
+/// The contents of an OPT record (RFC 6891 §6.1.3), except for the extended response code.
 public struct EDNS: Hashable, Sendable {
     /// One option: code and data.
     public struct Option: Hashable, Sendable {
@@ -60,14 +60,14 @@ public struct EDNS: Hashable, Sendable {
         /// The option's data; at most 65,531 octets are ever written.
         public var data: [UInt8]
 
-        /// An option as it stands in the record.
+        /// Creates an option from its code and wire data.
         public init(code: EDNSOptionCode, data: [UInt8]) {
             self.code = code
             self.data = data
         }
     }
 
-    /// The largest UDP payload the sender takes, as sent.
+    /// The largest UDP payload that the sender accepts, unclamped.
     public var payloadSize: UInt16
     /// The EDNS version; 0 is the only one.
     public var version: UInt8
@@ -76,7 +76,7 @@ public struct EDNS: Hashable, Sendable {
     /// The options in the order of the record.
     public var options: [Option]
 
-    /// What this server says unless told otherwise.
+    /// Creates EDNS parameters. The defaults are the values that regdns advertises.
     public init(
         payloadSize: UInt16 = ErrorResponse.advertisedPayloadSize, version: UInt8 = 0, dnssecOK: Bool = false,
         options: [Option] = []
@@ -87,11 +87,11 @@ public struct EDNS: Hashable, Sendable {
         self.options = options
     }
 
-    /// Octets of the record, its empty owner name included.
+    /// The length of the OPT record in octets, including its root owner name.
     public var wireLength: Int { options.reduce(OPTRecord.fixedLength) { $0 + 4 + $1.data.count } }
 }
 
-/// A whole message, read into values that stand on their own.
+/// A fully parsed DNS message, with all names decompressed.
 public struct Message: Hashable, Sendable {
     /// The id that ties a response to its query.
     public var id: UInt16
@@ -110,7 +110,7 @@ public struct Message: Hashable, Sendable {
     /// The OPT record, if there is one.
     public var edns: EDNS?
 
-    /// A message from its parts.
+    /// Creates a message from its parts.
     public init(
         id: UInt16, flags: MessageFlags, rcode: RCODE = .noError, questions: [Question] = [],
         answers: [ResourceRecord] = [], authorities: [ResourceRecord] = [], additionals: [ResourceRecord] = [],
@@ -126,7 +126,7 @@ public struct Message: Hashable, Sendable {
         self.edns = edns
     }
 
-    /// Reads a message that fills `octets` exactly. O(length); memory is bounded by 255 times the number of names.
+    /// Parses a message that fills `octets` exactly. Takes O(length) time, and at most 255 octets of memory per name.
     public init(reading octets: [UInt8]) throws(WireError) {
         var reader = try MessageReader(octets)
         id = reader.id

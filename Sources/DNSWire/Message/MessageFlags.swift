@@ -4,25 +4,25 @@ public struct MessageFlags: OptionSet, Hashable, Sendable, BitwiseCopyable {
     /// The number on the wire.
     public let rawValue: UInt16
 
-    /// Takes any number; unknown ones are kept.
+    /// Creates flags from the header word, preserving all bits.
     @inlinable
     public init(rawValue: UInt16) { self.rawValue = rawValue }
 
     /// QR: this is a response.
     public static let response = MessageFlags(rawValue: 0x8000)
-    /// AA: from the zone's own data.
+    /// AA: the answer is authoritative.
     public static let authoritative = MessageFlags(rawValue: 0x0400)
-    /// TC: cut, ask again over TCP.
+    /// TC: the message was truncated, and the client should retry over TCP.
     public static let truncated = MessageFlags(rawValue: 0x0200)
     /// RD: the client asks for recursion.
     public static let recursionDesired = MessageFlags(rawValue: 0x0100)
     /// RA: the server offers recursion.
     public static let recursionAvailable = MessageFlags(rawValue: 0x0080)
-    /// AD: validated.
+    /// AD: the data was validated with DNSSEC.
     public static let authenticData = MessageFlags(rawValue: 0x0020)
-    /// CD: do not validate.
+    /// CD: the client disables DNSSEC validation.
     public static let checkingDisabled = MessageFlags(rawValue: 0x0010)
-    /// QR and the opcode: all zero in an ordinary query.
+    /// A mask of QR and the opcode, which are all zero in a standard query.
     public static let responseAndOpcode = MessageFlags(rawValue: 0xf800)
 
     /// The four bits of the opcode.
@@ -33,7 +33,7 @@ public struct MessageFlags: OptionSet, Hashable, Sendable, BitwiseCopyable {
     @inlinable
     public var headerRCODE: RCODE { RCODE(rawValue: rawValue & 0x0f) }
 
-    /// The flags with this opcode and response code instead of theirs.
+    /// Returns the flags with the opcode and response code replaced.
     @inlinable
     public func with(opcode: Opcode, rcode: RCODE) -> MessageFlags {
         MessageFlags(rawValue: rawValue & 0x87f0 | UInt16(opcode.rawValue & 0x0f) << 11 | rcode.headerBits)

@@ -1,17 +1,17 @@
-/// Walks any message, section by section: answers of forwarders, the client's lookups, tests.
+/// Reads any DNS message section by section, for upstream responses, client lookups and tests.
 ///
-/// Read all questions first, then the records. Every walk is bounded by the message; a broken item ends the reading
-/// with an error, after which the reader must not be used. The hot path uses `QueryParser` instead.
+/// Read the questions first, then the records. Reads never go past the end of the message. Malformed input throws,
+/// after which the reader must not be used. The hot path uses `QueryParser` instead.
 public struct MessageReader: Sendable {
-    /// A record and where it lies in the message.
+    /// A record and its position in the message.
     public struct Found: Sendable {
-        /// The section it stands in.
+        /// The section that contains the record.
         public var section: MessageSection
-        /// The record, names written out; the TTL of OPT as sent, others' at most 2^31 - 1.
+        /// The record, with names decompressed. The TTL is clamped to 2^31 - 1, except in OPT.
         public var record: ResourceRecord
         /// Where the four octets of the TTL begin.
         public var ttlOffset: Int
-        /// Where the RDATA lies, perhaps compressed.
+        /// The range of the RDATA in the message, where it may be compressed.
         public var rdataRange: Range<Int>
     }
 
@@ -29,7 +29,7 @@ public struct MessageReader: Sendable {
     private var section = MessageSection.answer
     private var recordsRead = 0
 
-    /// Reads the header. Throws when there is none, or when the message is longer than any transport carries.
+    /// Reads the header. Throws if the message is shorter than a header or longer than 65,535 octets.
     public init(_ octets: [UInt8]) throws(WireError) {
         guard octets.count >= 12 else { throw .truncated(offset: octets.count) }
         guard octets.count <= 0xffff else { throw .messageTooLong(offset: 0xffff) }
@@ -61,7 +61,7 @@ public struct MessageReader: Sendable {
             rrClass: RRClass(rawValue: span.uint16(at: nameEnd + 2)))
     }
 
-    /// The next record of any section, or nil after the last. Throws when octets are left after it.
+    /// Returns the next record of any section, or nil after the last. Throws if octets follow the last record.
     public mutating func nextRecord() throws(WireError) -> Found? {
         while questionsRead < questionCount { _ = try nextQuestion() }
         while recordsRead == count(of: section) {
@@ -85,7 +85,7 @@ public struct MessageReader: Sendable {
         else { throw .badRDATA(type: header.type, offset: header.rdataOffset) }
         at = header.end
         recordsRead += 1
-        // A TTL with its top bit set is a very long one, not zero (RFC 8767 §4).
+        // A TTL with the top bit set is treated as the maximum, not as zero (RFC 8767 §4).
         let ttl = header.type == .opt ? header.ttl : min(header.ttl, 0x7fff_ffff)
         return Found(
             section: section,

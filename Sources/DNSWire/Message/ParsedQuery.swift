@@ -1,26 +1,26 @@
-/// What to do with a query, as far as its bytes tell.
+/// How the server should handle a query, based only on parsing it.
 @frozen
 public enum QueryDisposition: UInt8, Sendable, BitwiseCopyable {
     /// Well formed: look the name up.
     case answer
-    /// Well formed, and for all types: a small answer (RFC 8482).
+    /// A well-formed ANY query, which gets a minimal answer (RFC 8482).
     case answerSome
-    /// Say nothing: no header, or itself a response.
+    /// Do not respond: the message has no complete header or is itself a response.
     case drop
     case formErr
-    /// An opcode that is not served.
+    /// The opcode is not supported.
     case notImp
     /// An EDNS version above 0 (RFC 6891 §6.1.3).
     case badVers
-    /// Signed with a key nobody here knows (RFC 8945 §5.2).
+    /// The query has a TSIG signature, and regdns has no TSIG keys (RFC 8945 §5.2).
     case notAuth
-    /// A class or a query type that is served to nobody.
+    /// The class or query type is never served.
     case refused
 
-    /// Whether there is a question to be answered with records.
+    /// Whether the query should be looked up, rather than rejected or dropped.
     public var isAnswered: Bool { self == .answer || self == .answerSome }
 
-    /// The response code of the error answer; NOERROR for what is answered, and for `drop`.
+    /// The response code for a rejected query. NOERROR if the query is answered or dropped.
     public var rcode: RCODE {
         switch self {
         case .answer, .answerSome, .drop: .noError
@@ -33,22 +33,23 @@ public enum QueryDisposition: UInt8, Sendable, BitwiseCopyable {
     }
 }
 
-/// The facts of one query; offsets and lengths point into the message it was parsed from. 24 octets, no references.
+/// The fields of a parsed query. Offsets and lengths refer to the original message.
 ///
-/// They are packed, so that the compiler hands them on in a few registers; a field for each would take twenty.
+/// The fields are packed into 24 octets with no references, so that the value is passed in a few registers instead of
+/// twenty.
 @frozen
 public struct ParsedQuery: Sendable, BitwiseCopyable {
-    /// From the most significant bits on: id, flags, QTYPE and QCLASS, as on the wire.
+    /// The ID, flags, QTYPE and QCLASS, 16 bits each, starting at the most significant bits.
     @usableFromInline var asked: UInt64 = 0
-    /// 16 bits each: UDP payload size, where the cookie begins, where the question ends; 8 bits each: octets of the
-    /// QNAME, its labels.
+    /// From the most significant bits: UDP payload size, cookie offset and question end (16 bits each), then QNAME
+    /// length and label count (8 bits each).
     @usableFromInline var places: UInt64 = 12 << 16
-    /// `Extra` in the lower half; then 8 bits each: EDNS version, octets of the cookie.
+    /// From the least significant bits: the `Extra` flags (16 bits), EDNS version and cookie length (8 bits each).
     @usableFromInline var extras: UInt32 = 0
-    /// What to do.
+    /// How the server should handle the query.
     public internal(set) var disposition: QueryDisposition = .drop
 
-    /// Single bits of `extras`.
+    /// The flag bits of `extras`.
     @usableFromInline enum Extra {
         @inlinable static var edns: UInt32 { 1 }
         @inlinable static var dnssecOK: UInt32 { 2 }
@@ -69,17 +70,17 @@ extension ParsedQuery {
     @inlinable public var qtype: RRType { RRType(rawValue: UInt16(truncatingIfNeeded: asked >> 16)) }
     /// The first question's class; 0 when there is no usable question.
     @inlinable public var qclass: RRClass { RRClass(rawValue: UInt16(truncatingIfNeeded: asked)) }
-    /// The request's kind, to be copied into the answer.
+    /// The opcode, which the response must echo.
     @inlinable public var opcode: Opcode { flags.opcode }
-    /// RD, to be copied into the answer.
+    /// The RD flag, which the response must echo.
     @inlinable public var recursionDesired: Bool { asked & 0x0100 << 32 != 0 }
     /// CD (RFC 4035 §3.2.2).
     @inlinable public var checkingDisabled: Bool { asked & 0x0010 << 32 != 0 }
 
-    /// Octets of the QNAME, its root label included. It starts at `QueryParser.nameOffset` and is never compressed.
-    /// 0 when there is no usable question.
+    /// The length of the QNAME in octets, including the root label, or 0 if there is no valid question. The name starts
+    /// at `QueryParser.nameOffset` and is never compressed.
     @inlinable public var nameLength: Int { Int(truncatingIfNeeded: places >> 8 & 0xff) }
-    /// Labels of the QNAME, the root not counted.
+    /// The number of labels in the QNAME, excluding the root.
     @inlinable public var labelCount: Int { Int(truncatingIfNeeded: places & 0xff) }
     /// The offset after the first question; 12 when there is none usable.
     @inlinable public var questionEnd: Int { Int(truncatingIfNeeded: places >> 16 & 0xffff) }
@@ -89,7 +90,7 @@ extension ParsedQuery {
     @inlinable public var udpPayloadSize: Int { Int(truncatingIfNeeded: places >> 48) }
     /// Where the cookie option's data begins (client cookie first, RFC 7873 §4); 0 when there is none.
     @inlinable public var cookieOffset: Int { Int(truncatingIfNeeded: places >> 32 & 0xffff) }
-    /// Octets of the cookie: 8, or 16 to 40 with a server cookie; 0 when there is none.
+    /// The length of the cookie in octets: 8, 16 to 40 with a server cookie, or 0 if there is none.
     @inlinable public var cookieLength: Int { Int(extras >> 24) }
 
     /// EDNS version as sent; 0 without OPT.
@@ -98,10 +99,10 @@ extension ParsedQuery {
     @inlinable public var hasEDNS: Bool { extras & Extra.edns != 0 }
     /// The DO flag (RFC 3225).
     @inlinable public var dnssecOK: Bool { extras & Extra.dnssecOK != 0 }
-    /// The client asks who is answering (RFC 5001).
+    /// Whether the client requests the name server identifier (RFC 5001).
     @inlinable public var wantsNSID: Bool { extras & Extra.nsid != 0 }
-    /// The client asks how long the connection may idle (RFC 7828); only answered over TCP.
+    /// Whether the client requests the idle timeout (RFC 7828). The option is only honoured over TCP.
     @inlinable public var wantsKeepalive: Bool { extras & Extra.keepalive != 0 }
-    /// The query came out of a stub zone's forwarder: it must not be sent to a stub zone again.
+    /// Whether the query was already forwarded to a stub zone, and so must not be forwarded to one again.
     @inlinable public var stubLoop: Bool { extras & Extra.stubLoop != 0 }
 }

@@ -1,11 +1,11 @@
-/// Reads a query in place: header, one question, an optional OPT record. Allocates nothing.
+/// Parses a query's header, question and optional OPT record in place, without allocating.
 ///
-/// Ordinary queries take one straight path; all else goes through `parseUnusual`. What is refused, and how, follows
-/// what BIND, Knot and NSD agree on.
+/// Ordinary queries take a fast path, and everything else goes through `parseUnusual`. Queries are rejected where BIND,
+/// Knot and NSD agree on rejecting them, with the same response codes.
 public enum QueryParser {
     /// Where the QNAME begins: right after the header.
     public static let nameOffset = 12
-    /// Octets of an OPT record without options.
+    /// The length of an OPT record without options, in octets.
     static let emptyOPTLength = 11
     /// The shortest message that can hold a question.
     private static let shortest = nameOffset + 5
@@ -18,7 +18,7 @@ public enum QueryParser {
         guard length >= nameOffset, length <= message.byteCount, length <= 0xffff else { return query }
         query.asked = UInt64(message.uint32(at: 0)) << 32
         let counts = message.uint64(at: 4)
-        // ARCOUNT 0 or 1, everything else as in an ordinary query.
+        // The fast path needs a standard query with one question and at most one additional record.
         guard length >= shortest, query.flags.isDisjoint(with: .responseAndOpcode), counts & ~1 == oneQuestion else {
             parseUnusual(message, length: length, into: &query)
             return query
@@ -32,7 +32,7 @@ public enum QueryParser {
             query.disposition = questionEnd == length ? disposition(of: query) : .formErr
             return query
         }
-        // An OPT record of the root that fills the rest of the message.
+        // The additional record must be an OPT record, owned by the root, that ends the message.
         guard questionEnd &+ emptyOPTLength <= length, message.octet(at: questionEnd) == 0,
             message.uint16(at: questionEnd &+ 1) == RRType.opt.rawValue,
             questionEnd &+ emptyOPTLength &+ Int(message.uint16(at: questionEnd &+ 9)) == length
@@ -45,10 +45,12 @@ public enum QueryParser {
         return query
     }
 
-    /// Reads the question behind the header. Returns false, leaving `query` without one, when it is cut or compressed.
+    /// Reads the question after the header. Returns false, leaving `query` without a question, if it is truncated,
+    /// malformed or compressed.
     @inline(__always)
     private static func readQuestion(_ message: RawSpan, length: Int, into query: inout ParsedQuery) -> Bool {
-        // The name ends before the type and class, and holds 255 octets at most. `length` is within the message.
+        // The name must leave room for the type and class, and is at most 255 octets. The caller has checked `length`
+        // against the message, so the unchecked loads below are in bounds.
         let end = min(length &- 4, nameOffset &+ NameBytes.lengthMax)
         var at = nameOffset
         var labels = 0
@@ -65,13 +67,13 @@ public enum QueryParser {
         return true
     }
 
-    /// Reads an OPT record whose TYPE field is at `at` and whose RDATA is known to lie inside the message. Returns
-    /// false when an option runs over the end or a cookie has a length no cookie has (RFC 7873 §5.2.2).
+    /// Reads an OPT record whose TYPE field is at `at` and whose RDATA is known to be within the message.
     ///
-    /// Options of a version above 0 may have another form and are not looked at.
+    /// Returns false if an option overruns the record or a cookie has an invalid length (RFC 7873 §5.2.2). Options are
+    /// ignored for EDNS versions above 0, where their format may differ.
     @inline(__always)
     private static func readOPT(_ message: RawSpan, at: Int, into query: inout ParsedQuery) -> Bool {
-        // Payload size, extended RCODE, version, the flags with DO first.
+        // One load covers the payload size, extended RCODE, version, flags (DO is the top bit) and RDLENGTH.
         let fields = message.uint64(at: at &+ 2)
         query.places |= fields & 0xffff << 48
         query.extras = UInt32(truncatingIfNeeded: fields >> 16 & 0xff_0000 | fields >> 30 & 2) | ParsedQuery.Extra.edns
@@ -92,7 +94,7 @@ public enum QueryParser {
             switch code {
             case .cookie:
                 guard octets == 8 || (16...40).contains(octets) else { return false }
-                // Only the first of several counts (RFC 7873 §5.2).
+                // Only the first cookie option is used (RFC 7873 §5.2).
                 if query.cookieLength == 0 {
                     query.places |= UInt64(truncatingIfNeeded: at) << 32
                     query.extras |= UInt32(truncatingIfNeeded: octets) << 24
@@ -107,7 +109,7 @@ public enum QueryParser {
         return true
     }
 
-    /// What to do with a query that is well formed.
+    /// Returns the disposition of a well-formed query.
     @inline(__always)
     private static func disposition(of query: ParsedQuery) -> QueryDisposition {
         if query.ednsVersion != 0 { return .badVers }
@@ -119,7 +121,7 @@ public enum QueryParser {
     @inline(never)
     private static func unusualDisposition(of query: ParsedQuery) -> QueryDisposition {
         switch query.qtype {
-        // They live in the additional section only, or in bitmaps of types (RFC 9824 §3.5).
+        // These types are only valid in the additional section or in type bitmaps (RFC 9824 §3.5).
         case .opt, .tsig, .tkey, .nxname: return .formErr
         case .any: return query.qclass == .in ? .answerSome : .refused
         case .axfr, .ixfr, .maila, .mailb: return .refused
@@ -127,7 +129,7 @@ public enum QueryParser {
         }
     }
 
-    // MARK: - All but the ordinary query
+    // MARK: - Slow path
 
     @inline(never)
     private static func parseUnusual(_ message: RawSpan, length: Int, into query: inout ParsedQuery) {
@@ -141,18 +143,20 @@ public enum QueryParser {
             guard sound else { return query.disposition = .formErr }
             query.disposition = signed ? .notAuth : disposition(of: query)
         case .notify, .update:
-            // Their sections have the form of a query's, so that a broken one can be told.
+            // These messages have the same layout as a query, so malformed ones can be detected.
             query.disposition = sound ? .notImp : .formErr
         default:
             query.disposition = .notImp
         }
     }
 
-    /// Records more than this after the question are taken for an attack.
+    /// The maximum number of records after the question. Messages with more are rejected as abusive.
     private static let recordsMax = 16
 
-    /// Walks all records behind the question up to the end of the message. Returns false when one is broken, misplaced
-    /// or superfluous. Answers in a query, and authority outside an IXFR or an update, are refused as NSD does.
+    /// Validates all records after the question. Returns false if one is malformed, misplaced or duplicated, or if
+    /// octets follow the last one.
+    ///
+    /// As in NSD, a query may not have answer records, and only IXFR queries may have authority records.
     private static func walkRecords(
         _ message: RawSpan, length: Int, query: inout ParsedQuery, signed: inout Bool
     ) -> Bool {
@@ -166,7 +170,7 @@ public enum QueryParser {
         var at = query.questionEnd
         var left = answers &+ authorities &+ additionals
         while left > 0 {
-            // Nothing comes after a signature (RFC 8945 §5.1).
+            // TSIG must be the last record (RFC 8945 §5.1).
             guard !signed else { return false }
             guard let record = RecordHeader(message, at: at, length: length) else { return false }
             switch record.type {
@@ -177,7 +181,7 @@ public enum QueryParser {
                 guard left <= additionals, TransactionSignature.isSound(message, record: record) else { return false }
                 signed = true
             default:
-                // An update's records may be without RDATA whatever their type (RFC 2136 §2.4, §2.5).
+                // Records in an update may have empty RDATA, whatever their type (RFC 2136 §2.4, §2.5).
                 guard query.opcode != .query || record.hasSoundRDATA(in: message) else { return false }
             }
             at = record.end

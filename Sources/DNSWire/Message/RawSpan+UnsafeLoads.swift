@@ -9,11 +9,11 @@ extension RawSpan {
         unsafe unsafeLoad(fromByteOffset: offset, as: UInt8.self)
     }
 
-    /// The octet at an offset that the caller has compared with `byteCount`.
+    /// Returns the octet at `offset` without a bounds check. The caller must have checked `offset` against `byteCount`.
     @inline(__always)
     func octet(known offset: Int) -> UInt8 {
         assert(offset >= 0 && offset < byteCount)
-        // SAFETY: inside the span, as the caller has seen; any bit pattern is a UInt8.
+        // SAFETY: the caller has checked the bounds; any bit pattern is a UInt8.
         return unsafe unsafeLoad(fromUncheckedByteOffset: offset, as: UInt8.self)
     }
 
@@ -52,7 +52,7 @@ extension Span where Element == UInt8 {
     public var octets: RawSpan {
         @_lifetime(copy self)
         get {
-            // SAFETY: octets are initialised and have no padding, so every one may be read as it is.
+            // SAFETY: the elements are initialised and have no padding, so every byte may be read.
             unsafe bytes
         }
     }
@@ -64,7 +64,7 @@ extension MutableSpan where Element == UInt8 {
     public var octets: MutableRawSpan {
         @_lifetime(&self)
         mutating get {
-            // SAFETY: octets have no padding and every bit pattern is one, so any bytes may be stored over them.
+            // SAFETY: UInt8 has no padding and no invalid bit patterns, so any bytes may be stored.
             unsafe mutableBytes
         }
     }

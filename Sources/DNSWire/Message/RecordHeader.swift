@@ -13,7 +13,8 @@ struct RecordHeader {
     /// The offset after the record.
     var end: Int { rdataOffset &+ rdataLength }
 
-    /// Reads the record at `at`, which must end at or before `length`; nil when it is cut or its owner name is broken.
+    /// Reads the record at `at`, which must end at or before `length`. Returns nil if it is truncated or its owner name
+    /// is malformed.
     init?(_ message: RawSpan, at: Int, length: Int) {
         guard let nameEnd = CompressedName.end(in: message, at: at, limit: length), nameEnd &+ 10 <= length else {
             return nil
@@ -28,13 +29,13 @@ struct RecordHeader {
         guard rdataOffset &+ rdataLength <= length else { return nil }
     }
 
-    /// Whether the RDATA has the form of its type. Types without a known form always have it.
+    /// Returns whether the RDATA is valid for its type. Always true for unknown types.
     func hasSoundRDATA(in message: RawSpan) -> Bool {
         RDATAForm.isSound(type: type, in: message, at: rdataOffset, end: end)
     }
 }
 
-/// The RDATA of a TSIG record (RFC 8945 §4.2): read far enough to tell a signature from noise.
+/// Checks the structure of a TSIG record (RFC 8945 §4.2), without verifying the signature.
 enum TransactionSignature {
     /// Whether the record has TSIG's class and TTL, and a MAC and other data that fill the RDATA exactly.
     static func isSound(_ message: RawSpan, record: RecordHeader) -> Bool {

@@ -1,16 +1,18 @@
-/// Names inside a message, where a pointer may stand for the rest (RFC 1035 §4.1.4).
+/// Reads names that may contain compression pointers (RFC 1035 §4.1.4).
 ///
-/// A pointer must point before the run of labels that it ends, and the name it points to must end before that run, so
-/// that every walk terminates; 255 octets end it too.
+/// A pointer must point before the run of labels that it ends, and its target must also end before that run. This rule
+/// and the 255-octet limit guarantee that every walk terminates.
 enum CompressedName {
-    /// The offset after the name at `at`, which must end at or before `limit`; nil when the name is broken, here or
-    /// where it points to, or is compressed though `pointersAllowed` is false. O(length of the name).
+    /// Returns the offset after the name at `at`, which must end at or before `limit`. O(length of the name).
+    ///
+    /// Returns nil if the name or a pointer's target is malformed, or if the name is compressed and `pointersAllowed`
+    /// is false.
     static func end(in message: RawSpan, at: Int, limit: Int, pointersAllowed: Bool = true) -> Int? {
         walk(message, at: at, limit: limit, pointersAllowed: pointersAllowed) { _, _ in }
     }
 
-    /// Appends the whole name in wire form to `name`. Returns the offset after the name, or nil when it is broken;
-    /// then `name` holds the labels before the fault.
+    /// Appends the decompressed name to `name` and returns the offset after it. If the name is malformed, returns nil
+    /// and leaves the labels read so far in `name`.
     static func read(in message: RawSpan, at: Int, limit: Int, into name: inout [UInt8]) -> Int? {
         let end = walk(message, at: at, limit: limit, pointersAllowed: true) { start, octets in
             for offset in start..<(start &+ octets) { name.append(message.octet(at: offset)) }

@@ -1,9 +1,9 @@
-/// A domain name with its letter case kept: names in RDATA, in forwarded answers and in questions that are echoed.
+/// A domain name that preserves letter case, for names in RDATA, forwarded answers and echoed questions.
 ///
-/// 1 to 255 octets of uncompressed wire form. Equality is by octets; compare `folded` to ask whether two are the same
-/// name (RFC 4343).
+/// It holds 1 to 255 octets in uncompressed wire format. Equality is case-sensitive; compare `folded` to test whether
+/// two names are equivalent (RFC 4343).
 public struct DomainName: Hashable, Sendable {
-    /// The name in wire form, closed by the root's zero octet.
+    /// The name in wire format, including the terminating zero octet.
     public let wire: [UInt8]
 
     /// The name of the root: one zero octet.
@@ -11,29 +11,29 @@ public struct DomainName: Hashable, Sendable {
 
     init(trusted wire: [UInt8]) { self.wire = wire }
 
-    /// Checks one uncompressed name that fills `wire` exactly.
+    /// Creates a name from wire format. Throws unless `wire` is exactly one uncompressed name.
     public init(wire: [UInt8]) throws(WireError) {
         try NameBytes.validate(wire)
         self.wire = wire
     }
 
-    /// Reads dotted text with `\.` and `\DDD` escapes. A dot at the end makes no difference; `.` is the root.
+    /// Parses dotted text with `\.` and `\DDD` escapes. The trailing dot is optional, and `.` is the root.
     public init(_ text: String) throws(WireError) {
         self.wire = try NameText.wire(text)
     }
 
-    /// The same name in lower case.
+    /// Creates a name from an `OwnerName`, which is already lowercase.
     public init(_ owner: OwnerName) {
         self.wire = owner.wire
     }
 
-    /// True for the name without labels.
+    /// Whether this is the root name.
     public var isRoot: Bool { wire.count == 1 }
 
-    /// The number of labels, the root not counted. O(labels).
+    /// The number of labels, excluding the root. O(labels).
     public var labelCount: Int { NameBytes.labelCount(wire) }
 
-    /// The labels from the leaf to the root, which itself is left out.
+    /// The labels from left to right, excluding the root.
     public var labels: NameLabels { NameLabels(wire: wire) }
 
     /// The name in lower case, to look it up or to compare it.
@@ -45,6 +45,6 @@ public struct DomainName: Hashable, Sendable {
 }
 
 extension DomainName: CustomStringConvertible {
-    /// Dotted text with escapes and a dot at its end; `.` for the root.
+    /// The name as escaped text with a trailing dot, or `.` for the root.
     public var description: String { NameText.format(wire) }
 }

@@ -1,5 +1,7 @@
-/// Rules shared by `OwnerName` and `DomainName`: an uncompressed name is labels of 1 to 63 octets, each behind its
-/// length, closed by a zero octet; 255 octets at most (RFC 1035 §3.1).
+/// Wire-format helpers shared by `OwnerName` and `DomainName`.
+///
+/// An uncompressed name is a sequence of length-prefixed labels of 1 to 63 octets, terminated by a zero octet, and is
+/// at most 255 octets long (RFC 1035 §3.1).
 enum NameBytes {
     /// The longest name in wire form, the closing zero included.
     static let lengthMax = 255
@@ -41,7 +43,7 @@ enum NameBytes {
         return count
     }
 
-    /// Where the name without its first `labels` labels begins; the closing zero when there are fewer.
+    /// Returns the offset after the first `labels` labels, or the offset of the terminating zero if there are fewer.
     static func offset(afterLabels labels: Int, in wire: [UInt8]) -> Int {
         var at = 0
         var left = labels
@@ -66,7 +68,7 @@ enum NameBytes {
         return result
     }
 
-    /// True when `parent` is `wire` or one of its ancestors; both folded. O(length), no allocation.
+    /// Returns whether `parent` is `wire` or one of its ancestors. Both must be lowercase. O(length), no allocation.
     static func isSuffix(_ parent: [UInt8], of wire: [UInt8]) -> Bool {
         let skipped = wire.count - parent.count
         guard skipped >= 0 else { return false }
@@ -76,7 +78,7 @@ enum NameBytes {
     }
 }
 
-/// The labels of a name from the leaf to the root, which itself is left out. Each is a slice of the wire form.
+/// The labels of a name from left to right, excluding the root. Each label is a slice of the wire format.
 public struct NameLabels: Sequence, Sendable {
     let wire: [UInt8]
 

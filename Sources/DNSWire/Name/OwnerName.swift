@@ -1,9 +1,9 @@
-/// A domain name as the key of an index: wire form, uncompressed, ASCII letters in lower case (RFC 4343).
+/// A lowercase domain name in uncompressed wire format, for use as an index key (RFC 4343).
 ///
-/// 1 to 255 octets, labels of 1 to 63. Equality, hash and order need no further folding. Use `DomainName` where the
-/// letter case must survive.
+/// It holds 1 to 255 octets, in labels of 1 to 63. ASCII letters are lowercased on creation, so equality, hashing and
+/// ordering need no case folding. Use `DomainName` to preserve letter case.
 public struct OwnerName: Hashable, Sendable {
-    /// The name in wire form, closed by the root's zero octet.
+    /// The name in wire format, including the terminating zero octet.
     public let wire: [UInt8]
 
     /// The name of the root: one zero octet.
@@ -11,7 +11,7 @@ public struct OwnerName: Hashable, Sendable {
 
     init(trusted wire: [UInt8]) { self.wire = wire }
 
-    /// Checks and folds one uncompressed name that fills `wire` exactly.
+    /// Creates a lowercased name from wire format. Throws unless `wire` is exactly one uncompressed name.
     public init(wire: [UInt8]) throws(WireError) {
         try NameBytes.validate(wire)
         var folded = wire
@@ -19,21 +19,21 @@ public struct OwnerName: Hashable, Sendable {
         self.wire = folded
     }
 
-    /// Reads dotted text with `\.` and `\DDD` escapes. A dot at the end makes no difference; `.` is the root. Octets
-    /// above 127 are taken as they are (UTF-8, no IDNA).
+    /// Parses dotted text with `\.` and `\DDD` escapes. The trailing dot is optional, and `.` is the root. Octets above
+    /// 127 are left unchanged (UTF-8, no IDNA).
     public init(_ text: String) throws(WireError) {
         var wire = try NameText.wire(text)
         NameBytes.fold(&wire)
         self.wire = wire
     }
 
-    /// True for the name without labels.
+    /// Whether this is the root name.
     public var isRoot: Bool { wire.count == 1 }
 
-    /// The number of labels, the root not counted. O(labels).
+    /// The number of labels, excluding the root. O(labels).
     public var labelCount: Int { NameBytes.labelCount(wire) }
 
-    /// The labels from the leaf to the root, which itself is left out.
+    /// The labels from left to right, excluding the root.
     public var labels: NameLabels { NameLabels(wire: wire) }
 
     /// True when this name is `other` or below it. O(length), no allocation.
@@ -47,7 +47,8 @@ public struct OwnerName: Hashable, Sendable {
         OwnerName(trusted: Array(wire[NameBytes.offset(afterLabels: labels, in: wire)...]))
     }
 
-    /// The name below this one with the given leaf label, which is folded. Throws when a limit is passed.
+    /// Returns the child name with the given label, lowercased. Throws if the label is empty or a length limit is
+    /// exceeded.
     public func prepending(label: some Collection<UInt8>) throws(WireError) -> OwnerName {
         var result = try NameBytes.prepending(label, to: wire)
         NameBytes.fold(&result)
@@ -56,7 +57,7 @@ public struct OwnerName: Hashable, Sendable {
 }
 
 extension OwnerName {
-    /// Feeds eight octets at a time; names end themselves, so that no length is needed.
+    /// Hashes eight octets at a time. Names are self-terminating, so the length need not be hashed.
     public func hash(into hasher: inout Hasher) {
         let octets = wire.span.octets
         var at = 0
@@ -86,9 +87,9 @@ extension OwnerName: Comparable {
 }
 
 extension OwnerName: CustomStringConvertible {
-    /// Dotted text with escapes and a dot at its end; `.` for the root.
+    /// The name as escaped text with a trailing dot, or `.` for the root.
     public var description: String { NameText.format(wire) }
 
-    /// Dotted text without the dot at its end, as users write names in settings; `.` for the root.
+    /// The name as text without the trailing dot, as users write it in settings, or `.` for the root.
     public var textWithoutFinalDot: String { isRoot ? "." : String(description.dropLast()) }
 }

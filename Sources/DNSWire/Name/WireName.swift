@@ -1,6 +1,6 @@
-/// A name that can be written: either kind, as its uncompressed wire form.
+/// A name in uncompressed wire format: an `OwnerName` or a `DomainName`.
 public protocol WireName: Sendable {
-    /// The name in wire form, closed by the root's zero octet.
+    /// The name in wire format, including the terminating zero octet.
     var wire: [UInt8] { get }
 }
 

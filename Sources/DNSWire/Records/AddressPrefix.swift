@@ -1,5 +1,5 @@
-/// One prefix of an APL record: address family, length, whether it is excluded, and the address without the zeros at
-/// its end (RFC 3123 §4).
+/// One prefix of an APL record: the address family, prefix length, negation flag, and address without trailing zeros
+/// (RFC 3123 §4).
 enum AddressPrefix {
     static func end(in message: RawSpan, at: Int, end: Int) -> Int? {
         guard at &+ 4 <= end else { return nil }
@@ -29,7 +29,7 @@ enum AddressPrefix {
         return [0, family, UInt8(length), UInt8(address.count) | (isExcluded ? 0x80 : 0)] + address
     }
 
-    /// The text of all prefixes; nil when one is of another family.
+    /// Formats all prefixes. Returns nil if one is not a valid IPv4 or IPv6 prefix.
     static func text(_ octets: ArraySlice<UInt8>) -> String? {
         var parts: [String] = []
         var left = octets
@@ -47,8 +47,7 @@ enum AddressPrefix {
     }
 }
 
-/// The data of an A6 record: how long the prefix is, the address behind it, and the name that has the prefix
-/// (RFC 2874 §3.1).
+/// The RDATA of an A6 record: the prefix length, address suffix and prefix name (RFC 2874 §3.1).
 enum AddressSuffix {
     static func end(in message: RawSpan, at: Int, end: Int) -> Int? {
         guard at < end, message.octet(at: at) <= 128 else { return nil }

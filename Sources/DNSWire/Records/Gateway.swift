@@ -1,9 +1,11 @@
 import Basics
 
-/// A host that is given as nothing, an address or a name: the gateway of IPSECKEY, behind the key's algorithm
-/// (RFC 4025 §2.1), and the relay of AMTRELAY, whose type shares an octet with a flag (RFC 8777 §4.2).
+/// A host field that is empty, an address or a name, depending on a type code.
+///
+/// In IPSECKEY it is the gateway, which follows the key's algorithm (RFC 4025 §2.1). In AMTRELAY it is the relay, whose
+/// type shares an octet with a flag (RFC 8777 §4.2).
 enum Gateway {
-    /// How the host of a type is written; nil for a type that has none, or that is not known.
+    /// Returns the field format for a gateway type, or nil if the type has no host or is unknown.
     static func field(ofType type: UInt8) -> RDATAField? {
         switch type {
         case 1: .ipv4
@@ -16,7 +18,7 @@ enum Gateway {
     static func end(in message: RawSpan, at: Int, end: Int, isRelay: Bool) -> Int? {
         guard let host = RDATAForm.bounded(at &+ (isRelay ? 1 : 2), end) else { return nil }
         let type = message.octet(at: at) & (isRelay ? 0x7f : 0xff)
-        // Names are never compressed here. What unknown types have must pass.
+        // Names are never compressed here. Any data is accepted for an unknown type.
         guard let field = field(ofType: type) else { return type == 0 ? host : end }
         return RDATAForm.fieldEnd(field, in: message, at: host, end: end, pointersAllowed: false)
     }
@@ -29,7 +31,7 @@ enum Gateway {
     }
 }
 
-/// A host identity (RFC 8005 §5): the lengths of tag and key, between them the algorithm, then tag and key.
+/// The host identity in a HIP record (RFC 8005 §5): tag length, algorithm, key length, tag and key.
 enum HostIdentity {
     static func end(in message: RawSpan, at: Int, end: Int) -> Int? {
         guard at &+ 4 <= end else { return nil }

@@ -1,9 +1,9 @@
-/// The types whose data has a form that is known here. A new type is one line.
+/// The record types whose RDATA layout is known. Adding a type takes one line.
 enum KnownTypes {
     struct Known: Sendable {
         let number: UInt16
         let mnemonic: String
-        /// nil: opaque octets, which zone files write by RFC 3597 alone.
+        /// The RDATA layout, or nil for opaque RDATA that only has the generic text format of RFC 3597.
         let fields: [RDATAField]?
 
         init(_ number: UInt16, _ mnemonic: String, _ fields: [RDATAField]?) {
@@ -21,7 +21,8 @@ enum KnownTypes {
         return number < low.count ? low[number] : high[type.rawValue]
     }
 
-    /// By number, as far as numbers lie close together: data is checked for each record of a message.
+    /// The layouts of types below 512, indexed by number. An array is used because every record of a message is
+    /// checked.
     private static let low: [[RDATAField]?] = {
         var fields = [[RDATAField]?](repeating: nil, count: 512)
         for known in all where known.number < 512 { fields[Int(known.number)] = known.fields }

@@ -1,13 +1,15 @@
-/// A place on earth: version, size, two precisions, latitude, longitude, altitude (RFC 1876 §2).
+/// The RDATA of a LOC record: version, size, horizontal and vertical precision, latitude, longitude and altitude (RFC
+/// 1876 §2).
 enum Location {
-    /// Thousandths of a second in a degree, a minute, and themselves.
+    /// Thousandths of an arcsecond per unit, for degrees, minutes and thousandths of a second.
     private static let units = [3_600_000, 60_000, 1]
-    /// The equator and the prime meridian.
+    /// The encoded value of the equator and the prime meridian.
     private static let angleZero = 0x8000_0000
-    /// Altitudes count centimetres from 100 km below the sea.
+    /// The encoded value of altitude zero. Altitudes are in centimetres from 100 km below the reference spheroid.
     private static let altitudeZero = 10_000_000
 
-    /// Only version 0 has a known form; what others have must pass.
+    /// Returns the offset after the field. Only version 0 has a known layout, so any data is accepted for other
+    /// versions.
     static func end(in message: RawSpan, at: Int, end: Int) -> Int? {
         guard at < end else { return nil }
         return message.octet(at: at) == 0 ? RDATAForm.bounded(at &+ 16, end) : end
@@ -40,21 +42,23 @@ enum Location {
 
     // MARK: - From text
 
-    /// Degrees, minutes and thousandths of seconds, the latter two perhaps missing; nil when they pass `degreesMax`.
+    /// Encodes an angle from degrees and, optionally, minutes and thousandths of a second. Returns nil if it exceeds
+    /// `degreesMax`.
     static func angle(_ parts: [Int], degreesMax: Int, isNegative: Bool) -> UInt32? {
         let value = zip(parts, units).reduce(0) { $0 + $1.0 * $1.1 }
         guard value <= degreesMax * units[0] else { return nil }
         return UInt32(exactly: angleZero + (isNegative ? -value : value))
     }
 
-    /// Reads `-24`, `10.5m` or the like.
+    /// Parses an altitude such as `-24` or `10.5m`.
     static func altitude(_ text: ArraySlice<UInt8>) -> UInt32? {
         let isNegative = text.first == UInt8(ascii: "-")
         guard let value = centimetres(isNegative ? text.dropFirst() : text) else { return nil }
         return UInt32(exactly: altitudeZero + (isNegative ? -value : value))
     }
 
-    /// Reads metres into one digit and a power of ten of centimetres; further digits are lost.
+    /// Parses a size in metres and encodes it in centimetres as one digit and a power of ten. Further digits are
+    /// dropped.
     static func size(_ text: ArraySlice<UInt8>) -> UInt8? {
         guard var value = centimetres(text), value < 10_000_000_000 else { return nil }
         var power = 0
@@ -69,7 +73,7 @@ enum Location {
         scaled(text.last == UInt8(ascii: "m") ? text.dropLast() : text, places: 2)
     }
 
-    /// Reads a decimal number with up to `places` digits behind its point, as a whole number of the last place.
+    /// Parses a decimal number with up to `places` fractional digits, and returns it multiplied by 10^`places`.
     static func scaled(_ text: ArraySlice<UInt8>, places: Int) -> Int? {
         let parts = text.split(separator: UInt8(ascii: "."), maxSplits: 1, omittingEmptySubsequences: false)
         let whole = parts.first ?? []
@@ -88,7 +92,7 @@ extension RecordTextParser {
         let longitude = try readAngle(degreesMax: 180, positive: "E", negative: "W")
         let altitude = try convert("an altitude such as -24m") { Location.altitude($0) }
         rdata.append(0)
-        // One metre across, known to ten kilometres and, upwards, to ten metres.
+        // The defaults are a size of 1 m, a horizontal precision of 10 km and a vertical precision of 10 m.
         for usual in [0x12, 0x16, 0x13] as [UInt8] {
             rdata.append(tokens.isEmpty ? usual : try convert("a size in metres such as 10m") { Location.size($0) })
         }

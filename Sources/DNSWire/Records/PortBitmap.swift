@@ -1,4 +1,4 @@
-/// Bits from the left, as many octets as the last one needs: the ports of WKS, the types of NXT.
+/// A bitmap with the most significant bit first and no trailing zero octets, used for WKS ports and NXT types.
 enum PlainBitmap {
     static func encode(_ numbers: [UInt16]) -> [UInt8] {
         guard let last = numbers.max() else { return [] }
@@ -19,7 +19,7 @@ enum PortBitmap {
     private static let protocols = CodeNames.table([
         "icmp": 1, "igmp": 2, "ggp": 3, "tcp": 6, "egp": 8, "igp": 9, "pup": 12, "udp": 17, "rdp": 27, "sctp": 132,
     ])
-    /// What a system's list of services calls them, as far as hosts were described so.
+    /// The service names from /etc/services that WKS records commonly use.
     private static let services = CodeNames.table([
         "tcpmux": 1, "echo": 7, "discard": 9, "systat": 11, "daytime": 13, "netstat": 15, "qotd": 17, "chargen": 19,
         "ftp-data": 20, "ftp": 21, "ssh": 22, "telnet": 23, "smtp": 25, "mail": 25, "time": 37, "whois": 43,

@@ -1,4 +1,4 @@
-/// RDATA of the types that regdns composes itself, uncompressed.
+/// Builds uncompressed RDATA for the types that regdns generates itself.
 public enum RDATA {
     /// A: an address in host byte order (RFC 1035 §3.4.1).
     public static func a(_ address: UInt32) -> [UInt8] {
@@ -51,8 +51,8 @@ public enum RDATA {
 }
 
 extension RDATA {
-    /// Uncompressed RDATA with the names in it in lower case: equal for equal records (RFC 4034 §6.2). RDATA that has
-    /// not the form of its type is returned as it is.
+    /// Returns uncompressed RDATA with its names lowercased, so that equivalent records compare equal (RFC 4034 §6.2).
+    /// RDATA that is not valid for its type is returned unchanged.
     public static func canonical(type: RRType, _ rdata: [UInt8]) -> [UInt8] {
         guard let fields = RDATAForm.fields(of: type), RDATAForm.hasNames(fields),
             RDATAForm.isSound(type: type, rdata: rdata)
@@ -60,7 +60,7 @@ extension RDATA {
         var result = rdata
         var at = 0
         for field in fields {
-            // The form was checked above, so every field has its end.
+            // The RDATA was validated above, so `fieldEnd` cannot return nil.
             let octets = rdata.span.octets
             let end = RDATAForm.fieldEnd(field, in: octets, at: at, end: rdata.count, pointersAllowed: false) ?? at
             if field == .name || field == .compressedName {
@@ -76,20 +76,20 @@ extension RDATA {
 public struct SOAData: Hashable, Sendable {
     /// The primary name server.
     public var primary: DomainName
-    /// The mailbox of who is responsible, `@` written as a dot.
+    /// The mailbox of the person responsible for the zone, with `@` written as a dot.
     public var mailbox: DomainName
-    /// The zone's version.
+    /// The zone's serial number.
     public var serial: UInt32
     /// Seconds between a secondary's checks.
     public var refresh: UInt32
     /// Seconds before a failed check is repeated.
     public var retry: UInt32
-    /// Seconds after which an unchecked copy is no longer served.
+    /// Seconds after which a secondary that cannot refresh the zone stops serving it.
     public var expire: UInt32
     /// Upper bound of the seconds a negative answer may be cached (RFC 2308 §4).
     public var minimum: UInt32
 
-    /// The fields in the record's order.
+    /// Creates SOA data from its fields.
     public init(
         primary: DomainName, mailbox: DomainName, serial: UInt32, refresh: UInt32, retry: UInt32, expire: UInt32,
         minimum: UInt32
@@ -108,7 +108,7 @@ public struct SOAData: Hashable, Sendable {
         guard RDATAForm.isSound(type: .soa, rdata: rdata) else { throw .badRDATA(type: .soa, offset: 0) }
         let octets = rdata.span.octets
         let numbers = rdata.count - 20
-        // The form was checked above: the first name ends before the second begins.
+        // The RDATA was validated above, so the first name is well formed.
         let second = CompressedName.end(in: octets, at: 0, limit: numbers, pointersAllowed: false) ?? 0
         primary = DomainName(trusted: Array(rdata[..<second]))
         mailbox = DomainName(trusted: Array(rdata[second..<numbers]))
@@ -129,9 +129,9 @@ public struct SOAData: Hashable, Sendable {
 
 /// The RDATA of an SRV record (RFC 2782).
 public struct SRVData: Hashable, Sendable {
-    /// Lower is asked first.
+    /// The priority. Clients try lower values first.
     public var priority: UInt16
-    /// The share among targets of one priority.
+    /// The relative weight among targets with the same priority.
     public var weight: UInt16
     /// The port of the service.
     public var port: UInt16

@@ -1,4 +1,4 @@
-/// One field of RDATA: how it lies in a message and how a zone file writes it.
+/// A kind of RDATA field, which determines both its wire format and its zone file format.
 enum RDATAField: Hashable, Sendable {
     case octet
     case uint16
@@ -7,7 +7,7 @@ enum RDATAField: Hashable, Sendable {
     case period
     /// Seconds since 1970 in 32 bits, written YYYYMMDDHHmmSS (RFC 4034 §3.2).
     case time
-    /// A number whose values have names, written as either.
+    /// A number that zone files may also write as a mnemonic.
     case code(CodeNames)
     /// The flags of a key in 16 bits, written as a number or as `ZONE|KSK` (RFC 2535 §7.1).
     case keyFlags
@@ -21,19 +21,19 @@ enum RDATAField: Hashable, Sendable {
     case name
     /// Any number of domain names up to the end, never compressed.
     case names
-    /// Up to 255 octets behind their count.
+    /// A length-prefixed string of up to 255 octets.
     case characterString
-    /// A character string that may be left out at the end.
+    /// A final character string that may be omitted.
     case optionalCharacterString
     /// One or more character strings up to the end.
     case characterStrings
-    /// A property tag of CAA: as a character string, written bare (RFC 8659 §4.1).
+    /// A CAA property tag: a character string that is written without quotes (RFC 8659 §4.1).
     case tag
-    /// Up to 255 octets behind their count, written in hexadecimal, or `-` for none (RFC 5155 §3.3).
+    /// Up to 255 length-prefixed octets, written in hexadecimal, or as `-` if empty (RFC 5155 §3.3).
     case hexString
-    /// Up to 255 octets behind their count, written in base 32 (RFC 5155 §3.3).
+    /// Up to 255 length-prefixed octets, written in base 32 (RFC 5155 §3.3).
     case base32String
-    /// Octets that are one item in a notation of their own.
+    /// Octets that are written as one token in a type-specific notation.
     case notation(OctetNotation)
     /// All octets up to the end, written as one quoted string.
     case quotedRest
@@ -41,9 +41,9 @@ enum RDATAField: Hashable, Sendable {
     case hexRest
     /// All octets up to the end, written in base 64.
     case base64Rest
-    /// As `base64Rest`; when there are none, nothing is written.
+    /// Like `base64Rest`, but omitted from the text if empty.
     case base64OrNothing
-    /// As `base64Rest`; `-` stands for none.
+    /// Like `base64Rest`, but written as `-` if empty.
     case base64OrDash
     /// Windows of type bits up to the end (RFC 4034 §4.1.2).
     case typeBitmap
@@ -53,15 +53,15 @@ enum RDATAField: Hashable, Sendable {
     case serviceParameters
     /// An IP protocol and a bit for each of its ports, up to the end (RFC 1035 §3.4.2).
     case ports
-    /// A place on earth (RFC 1876).
+    /// A geographic location (RFC 1876).
     case location
     /// Lists of address prefixes up to the end (RFC 3123 §4).
     case addressPrefixes
-    /// The end of an IPv6 address, and the name that has its beginning (RFC 2874 §3.1).
+    /// An IPv6 address suffix and the name of its prefix (RFC 2874 §3.1).
     case addressSuffix
     /// An IPsec gateway's type, the key's algorithm, and the gateway (RFC 4025 §2.1).
     case gateway
-    /// Whether a relay is to be discovered, its type, and the relay (RFC 8777 §4.2).
+    /// An AMT relay's discovery-optional flag, its type, and the relay (RFC 8777 §4.2).
     case relay
     /// A host identity tag, its algorithm, and its key (RFC 8005 §5).
     case hostIdentity

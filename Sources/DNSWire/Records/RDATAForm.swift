@@ -1,4 +1,4 @@
-/// RDATA as the fields of its type: checking, decompression, and where each field ends.
+/// Validates, decompresses and splits RDATA according to the field layout of its type.
 enum RDATAForm {
     /// The fields, or nil for a type that is carried as opaque octets (RFC 3597).
     static func fields(of type: RRType) -> [RDATAField]? { KnownTypes.fields(of: type) }
@@ -6,7 +6,7 @@ enum RDATAForm {
     /// Whether domain names are among the fields.
     static func hasNames(_ fields: [RDATAField]) -> Bool { fields.contains { $0 == .name || $0 == .compressedName } }
 
-    /// Whether the octets from `at` to `end` have the form of `type`. O(length).
+    /// Returns whether the octets from `at` to `end` are valid RDATA for `type`. O(length).
     static func isSound(
         type: RRType, in message: RawSpan, at: Int, end: Int, pointersAllowed: Bool = true
     ) -> Bool {
@@ -21,12 +21,12 @@ enum RDATAForm {
         return here == end
     }
 
-    /// Whether `rdata`, standing alone, has the form of `type` without any compression. O(length).
+    /// Returns whether `rdata` is valid, uncompressed RDATA for `type`. O(length).
     static func isSound(type: RRType, rdata: [UInt8]) -> Bool {
         isSound(type: type, in: rdata.span.octets, at: 0, end: rdata.count, pointersAllowed: false)
     }
 
-    /// The RDATA from `at` to `end` with its names written out, or nil when it has not the form of `type`.
+    /// Returns the RDATA from `at` to `end` with its names decompressed, or nil if it is not valid for `type`.
     static func selfContained(type: RRType, in message: RawSpan, at: Int, end: Int) -> [UInt8]? {
         var rdata: [UInt8] = []
         rdata.reserveCapacity(end &- at)
@@ -50,7 +50,7 @@ enum RDATAForm {
         return here == end ? rdata : nil
     }
 
-    /// The offset after `field`, which begins at `at` and must not pass `end`; nil when it is broken.
+    /// Returns the offset after `field`, which starts at `at`, or nil if it is malformed or extends past `end`.
     static func fieldEnd(
         _ field: RDATAField, in message: RawSpan, at: Int, end: Int, pointersAllowed: Bool
     ) -> Int? {
@@ -87,7 +87,7 @@ enum RDATAForm {
         }
     }
 
-    /// The end when parts, each of which ends where `next` says, fill the octets up to it exactly.
+    /// Returns `end` if repeated items fill the range exactly, or nil otherwise. `next` returns the end of one item.
     private static func repeated(at: Int, end: Int, _ next: (Int) -> Int?) -> Int? {
         var here = at
         while here < end {

@@ -1,12 +1,12 @@
 import Basics
 
-/// Why the text of a record's data was refused: the field, what stood there, what may stand there.
+/// An error in the zone file text of a record's data.
 public struct RecordTextError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The field's name, for instance `address` or `TXT string`.
     public var field: String
-    /// What stood there, shortened.
+    /// The invalid text, truncated if long.
     public var value: String
-    /// What may stand there.
+    /// A description of the valid values.
     public var expected: String
 
     /// An error in one field.
@@ -20,14 +20,14 @@ public struct RecordTextError: Error, Hashable, Sendable, CustomStringConvertibl
     public var description: String { "\(field): \"\(value)\": expected \(expected)" }
 }
 
-/// RDATA as zone files write it, and back (RFC 1035 §5.1; RFC 3597 §5 for types without a form of their own).
+/// Converts between RDATA and zone file text (RFC 1035 §5.1, and RFC 3597 §5 for unknown types).
 ///
-/// Parsing and formatting are inverse to each other for RDATA that has the form of its type.
+/// Parsing and formatting round-trip for RDATA that is valid for its type.
 public enum RecordText {
-    /// The most octets of RDATA.
+    /// The maximum length of RDATA in octets.
     public static let lengthMax = 0xffff
 
-    /// Reads the items after the type into RDATA without compression. Relative names end in `origin`.
+    /// Parses the tokens after the type into uncompressed RDATA. `origin` is appended to relative names.
     public static func parse(
         type: RRType, tokens: ArraySlice<TextToken>, origin: OwnerName
     ) throws(RecordTextError) -> [UInt8] {
@@ -53,8 +53,8 @@ public enum RecordText {
         return try parse(type: type, tokens: tokens[...], origin: origin)
     }
 
-    /// The text of RDATA, names absolute. Octets that have not the form of their type, or for which it has no text,
-    /// are written by RFC 3597.
+    /// Formats RDATA as text with absolute names. Uses the generic format of RFC 3597 if the RDATA is invalid or has no
+    /// type-specific text.
     public static func format(type: RRType, rdata: [UInt8]) -> String {
         guard let fields = RDATAForm.fields(of: type), RDATAForm.isSound(type: type, rdata: rdata) else {
             return formatGeneric(rdata)
@@ -63,20 +63,21 @@ public enum RecordText {
         var parts: [String] = []
         var at = 0
         for field in fields {
-            // The form was checked above, so every field has its end.
+            // The RDATA was validated above, so `fieldEnd` cannot return nil.
             let end = RDATAForm.fieldEnd(field, in: octets, at: at, end: rdata.count, pointersAllowed: false) ?? at
             guard let text = RecordTextFormatter.format(field, rdata[at..<end]) else { return formatGeneric(rdata) }
             if !text.isEmpty { parts.append(text) }
             at = end
         }
         let text = parts.joined(separator: " ")
-        // Some octets have a text that means others, such as bitmaps with superfluous zeros.
+        // Some RDATA does not round-trip, such as bitmaps with trailing zeros, and needs the generic format.
         return (try? parse(type: type, text: text)) == rdata ? text : formatGeneric(rdata)
     }
 
     private static let genericMark = Array("\\#".utf8)
 
-    /// `\#` in a TXT record is only the octet `#` when no length follows, as BIND has it.
+    /// Returns whether the tokens use the generic format of RFC 3597. As in BIND, `\#` in a TXT record is a literal `#`
+    /// unless a length follows.
     private static func isGeneric(type: RRType, _ tokens: ArraySlice<TextToken>) -> Bool {
         guard let first = tokens.first, !first.isQuoted, first.octets.elementsEqual(genericMark) else { return false }
         return type != .txt || tokens.dropFirst().first.flatMap { NumberText.decimal($0.octets) } != nil

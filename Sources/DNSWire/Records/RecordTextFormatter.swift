@@ -1,8 +1,8 @@
 import Basics
 
-/// Writes single fields of RDATA as zone files do.
+/// Formats individual RDATA fields as zone file text.
 enum RecordTextFormatter {
-    /// The text of one field whose octets have its form; nil when there is none.
+    /// Formats one validated field. Returns nil if the value has no text representation.
     static func format(_ field: RDATAField, _ octets: ArraySlice<UInt8>) -> String? {
         switch field {
         case .octet, .uint16, .uint32, .period, .code, .keyFlags: String(number(octets))

@@ -1,6 +1,6 @@
 import Basics
 
-/// Reads the items of one record into RDATA, field by field.
+/// Parses the tokens of one record into RDATA, field by field.
 struct RecordTextParser {
     private let type: RRType
     private let origin: OwnerName
@@ -121,7 +121,7 @@ struct RecordTextParser {
         rdata.append(contentsOf: octets)
     }
 
-    /// Octets behind their count, from one item.
+    /// Decodes one token and appends it as a length-prefixed string.
     private mutating func readCounted(
         _ expected: String, _ decode: (ArraySlice<UInt8>) -> [UInt8]?
     ) throws(RecordTextError) {
@@ -166,7 +166,7 @@ struct RecordTextParser {
 }
 
 extension RRType {
-    /// Reads a type as data names it: as `init(octets:)` does, or its bare number.
+    /// Parses a type inside RDATA, which may be a plain number or anything that `init(octets:)` accepts.
     init?(text: ArraySlice<UInt8>) {
         if let number = NumberText.decimal(text, limit: 0xffff) {
             self.init(rawValue: UInt16(number))
@@ -177,7 +177,7 @@ extension RRType {
 }
 
 extension TextToken {
-    /// The name as the key of an index; `@` is the origin, relative text ends in it.
+    /// Parses the token as a lowercase name. `@` means `origin`, which is also appended to relative names.
     public func ownerName(origin: OwnerName) throws(WireError) -> OwnerName {
         var wire: [UInt8] = []
         wire.reserveCapacity(octets.count + origin.wire.count + 1)
@@ -186,7 +186,8 @@ extension TextToken {
         return OwnerName(trusted: wire)
     }
 
-    /// Appends the wire form of the name: `@` is the origin, relative text ends in it. Letter case is kept.
+    /// Parses the token as a name and appends its wire format, preserving letter case. `@` means `origin`, which is
+    /// also appended to relative names.
     public func appendName(origin: some WireName, to wire: inout [UInt8]) throws(WireError) {
         if octets.count == 1, octets.first == 0x40, !isQuoted {
             wire.append(contentsOf: origin.wire)

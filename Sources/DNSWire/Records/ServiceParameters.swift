@@ -1,8 +1,8 @@
 import Basics
 
-/// The parameters of SVCB and HTTPS records: key, length, value, keys strictly rising (RFC 9460 §2.2).
+/// The parameters of SVCB and HTTPS records: key, length and value, in strictly increasing key order (RFC 9460 §2.2).
 enum ServiceParameters {
-    /// The keys with a name and a form of their own (RFC 9460 §14.3.2, RFC 9461 §5).
+    /// The keys that have a name and a specific value format (RFC 9460 §14.3.2, RFC 9461 §5).
     private enum Key: UInt16, CaseIterable {
         case mandatory = 0
         case alpn = 1
@@ -16,7 +16,8 @@ enum ServiceParameters {
         var name: String { self == .noDefaultALPN ? "no-default-alpn" : String(describing: self) }
     }
 
-    /// Whether the octets from `at` to `end` are parameters in order. Values may have any form: unknown ones must pass.
+    /// Returns whether the octets from `at` to `end` are complete parameters in key order. Values are not checked,
+    /// because unknown ones must be accepted.
     static func isSound(in message: RawSpan, at: Int, end: Int) -> Bool {
         var here = at
         var previous = -1
@@ -33,13 +34,13 @@ enum ServiceParameters {
 
     // MARK: - From text
 
-    /// Why parameters were refused: the item and what may stand there.
+    /// An invalid parameter token and a description of what was expected.
     struct Refusal: Error {
         var item: TextToken
         var expected: String
     }
 
-    /// Reads `alpn=h2,h3 port=443 key7=x` and the like into parameters in their order.
+    /// Encodes tokens such as `alpn=h2,h3 port=443 key7=x` as parameters sorted by key.
     static func encode(_ tokens: ArraySlice<TextToken>) throws(Refusal) -> [UInt8] {
         var values: [UInt16: [UInt8]] = [:]
         var left = tokens
@@ -47,7 +48,7 @@ enum ServiceParameters {
             guard !token.isQuoted else { throw Refusal(item: token, expected: "key=value") }
             let equals = token.octets.firstIndex(of: UInt8(ascii: "="))
             var text = equals.map { token.octets[($0 + 1)...] }
-            // The value may be in quotes, which begin a new item.
+            // The lexer returns a quoted value as a separate token.
             if let bare = text, bare.isEmpty, let quoted = left.first, quoted.isQuoted {
                 text = quoted.octets
                 left = left.dropFirst()
@@ -77,7 +78,7 @@ enum ServiceParameters {
         return NumberText.decimal(text.dropFirst(3), limit: 65_534).map { UInt16($0) }
     }
 
-    /// The value's octets, or nil when the text has not the form of its key.
+    /// Encodes a value, or returns nil if the text is not valid for the key.
     private static func value(of key: UInt16, _ text: ArraySlice<UInt8>?) -> [UInt8]? {
         guard let known = Key(rawValue: key) else {
             guard let text else { return [] }
@@ -118,7 +119,7 @@ enum ServiceParameters {
         return octets
     }
 
-    /// Splits at commas; a backslash takes the next octet as it is (RFC 9460 appendix A.1).
+    /// Splits a list at commas. A backslash escapes the next octet (RFC 9460 appendix A.1).
     private static func listItems(_ octets: [UInt8]) -> [[UInt8]] {
         var items: [[UInt8]] = [[]]
         var isEscaped = false
@@ -137,7 +138,7 @@ enum ServiceParameters {
 
     // MARK: - To text
 
-    /// The text of parameters that are sound; nil when a value has not the form of its key.
+    /// Formats validated parameters. Returns nil if a value is not valid for its key.
     static func decode(_ octets: ArraySlice<UInt8>) -> String? {
         var parts: [String] = []
         var left = octets
@@ -155,7 +156,7 @@ enum ServiceParameters {
 
     private static func name(of key: UInt16) -> String { Key(rawValue: key)?.name ?? "key\(key)" }
 
-    /// The value as the inside of a quoted string; nil inside for a key that stands alone.
+    /// Formats a value, escaped but without quotes. Returns `.some(nil)` for a key that has no value.
     private static func text(of key: UInt16, _ value: [UInt8]) -> String?? {
         guard let known = Key(rawValue: key) else {
             return .some(value.isEmpty ? nil : NameText.escapedString(value[...]))

@@ -1,6 +1,6 @@
-/// Sets of types as windows of bits: window number, length, bits from the left (RFC 4034 §4.1.2).
+/// The NSEC type bitmap: a sequence of window number, length and bits, most significant first (RFC 4034 §4.1.2).
 enum TypeBitmap {
-    /// Whether the octets from `at` to `end` are windows in rising order of 1 to 32 octets each.
+    /// Returns whether the octets from `at` to `end` are windows of 1 to 32 octets each, in increasing order.
     static func isSound(in message: RawSpan, at: Int, end: Int) -> Bool {
         var here = at
         var previous = -1
@@ -17,7 +17,7 @@ enum TypeBitmap {
 }
 
 extension TypeBitmap {
-    /// The windows of a set of types, in order, without empty ones.
+    /// Encodes a set of types as windows in increasing order, omitting empty windows.
     static func encode(_ types: [RRType]) -> [UInt8] {
         var octets: [UInt8] = []
         let sorted = Set(types.map(\.rawValue)).sorted()
@@ -36,7 +36,7 @@ extension TypeBitmap {
         return octets
     }
 
-    /// The types of windows that are sound, in rising order.
+    /// Returns the types in a validated bitmap, in increasing order.
     static func decode(_ octets: ArraySlice<UInt8>) -> [RRType] {
         var types: [RRType] = []
         var left = octets

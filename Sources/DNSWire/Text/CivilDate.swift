@@ -1,6 +1,6 @@
-/// A day of the Gregorian calendar, from 1970 on.
+/// A Gregorian calendar date from 1970 onwards.
 ///
-/// Days are turned into dates by counting in eras of 400 years from 1 March of year 0, where leap days come last.
+/// Conversions count in 400-year eras from 1 March of year 0, so that the leap day is the last day of a year.
 package struct CivilDate: Equatable, Sendable {
     package let year: Int
     /// 1 to 12.
@@ -14,7 +14,7 @@ package struct CivilDate: Equatable, Sendable {
         self.day = day
     }
 
-    /// - Parameter days: not below zero.
+    /// - Parameter days: The number of days since 1970-01-01. Must not be negative.
     package init(daysSince1970 days: Int) {
         let shifted = days + 719_468
         let era = shifted / 146_097

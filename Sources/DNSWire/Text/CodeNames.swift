@@ -1,4 +1,4 @@
-/// Numbers in RDATA whose values have names, which zone files may write instead.
+/// The numeric RDATA fields whose values zone files may write as mnemonics.
 enum CodeNames: Hashable, Sendable {
     /// Algorithms of keys and signatures (RFC 4034 appendix A.1).
     case algorithm
@@ -6,17 +6,17 @@ enum CodeNames: Hashable, Sendable {
     case digest
     /// Hashes of NSEC3 (RFC 5155 §11).
     case hash
-    /// What a KEY record is for (RFC 2535 §3.1.3).
+    /// The protocol of a KEY record (RFC 2535 §3.1.3).
     case keyProtocol
     /// Types of certificates, in 16 bits (RFC 4398 §2.1).
     case certificate
-    /// How a DSYNC record wants to be told (RFC 9859 §2).
+    /// The notification scheme of a DSYNC record (RFC 9859 §2).
     case scheme
 
-    /// How many octets the number has.
+    /// The width of the field in octets.
     var octets: Int { self == .certificate ? 2 : 1 }
 
-    /// A name, for messages.
+    /// An example mnemonic for error messages.
     var example: String {
         switch self {
         case .algorithm: "RSASHA256"
@@ -28,7 +28,7 @@ enum CodeNames: Hashable, Sendable {
         }
     }
 
-    /// The number that the text is or names; nil for anything else.
+    /// Parses a decimal number or a mnemonic. Returns nil for anything else.
     func number(_ text: ArraySlice<UInt8>) -> UInt16? {
         if let number = NumberText.decimal(text, limit: self == .certificate ? 0xffff : 0xff) { return UInt16(number) }
         guard let name = Mnemonic(octets: text) else { return nil }

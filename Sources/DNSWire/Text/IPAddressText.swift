@@ -1,11 +1,11 @@
 import Basics
 
-/// Addresses as text: dotted quads, and IPv6 as RFC 4291 §2.2 reads and RFC 5952 writes it.
+/// Parses and formats IP addresses. IPv6 is parsed according to RFC 4291 §2.2 and formatted according to RFC 5952.
 public enum IPAddressText {
     /// Reads four decimal numbers without leading zeros; nil for anything else. The result is in host byte order.
     public static func ipv4(_ text: some Collection<UInt8>) -> UInt32? { ipv4(Array(text)[...]) }
 
-    /// As for any collection, without a copy.
+    /// An overload for slices that avoids a copy.
     public static func ipv4(_ text: ArraySlice<UInt8>) -> UInt32? {
         var address: UInt32 = 0
         var parts = 0
@@ -29,10 +29,11 @@ public enum IPAddressText {
         return address << 8 | UInt32(value)
     }
 
-    /// Reads an IPv6 address, with `::` and a dotted quad at its end allowed; nil for anything else, zones included.
+    /// Parses an IPv6 address, which may contain `::` and end in a dotted quad. Returns nil for anything else,
+    /// including addresses with a zone ID.
     public static func ipv6(_ text: some Collection<UInt8>) -> (high: UInt64, low: UInt64)? { ipv6(Array(text)[...]) }
 
-    /// As for any collection, without a copy.
+    /// An overload for slices that avoids a copy.
     public static func ipv6(_ text: ArraySlice<UInt8>) -> (high: UInt64, low: UInt64)? {
         var groups: [UInt16] = []
         var gap: Int?
@@ -55,7 +56,7 @@ public enum IPAddressText {
             at = end
             guard at < text.endIndex else { break }
             at += 1
-            // A colon needs something behind it: a group, or the one other colon.
+            // A colon must be followed by a group or a second colon.
             guard at < text.endIndex else { return nil }
             if text[at] == colon {
                 guard gap == nil else { return nil }
@@ -76,8 +77,8 @@ public enum IPAddressText {
         "\(address >> 24).\(address >> 16 & 0xff).\(address >> 8 & 0xff).\(address & 0xff)"
     }
 
-    /// The address in lower case with its longest run of two or more zero groups as `::`; the first of equal ones. One
-    /// that is mapped from IPv4 ends with the dotted quad.
+    /// Formats an IPv6 address in lowercase, with the first longest run of two or more zero groups written as `::`. An
+    /// IPv4-mapped address ends in a dotted quad.
     public static func format(ipv6 address: (high: UInt64, low: UInt64)) -> String {
         if address.high == 0, address.low >> 32 == 0xffff {
             return "::ffff:" + format(ipv4: UInt32(truncatingIfNeeded: address.low))
@@ -85,7 +86,7 @@ public enum IPAddressText {
         return formatGroups(ipv6: address)
     }
 
-    /// As `format`, but mapped addresses are groups to their end.
+    /// Like `format(ipv6:)`, but writes IPv4-mapped addresses in hexadecimal groups too.
     public static func formatGroups(ipv6 address: (high: UInt64, low: UInt64)) -> String {
         let groups = [address.high, address.low].flatMap { half in
             [48, 32, 16, 0].map { UInt16(truncatingIfNeeded: half >> $0) }

@@ -1,47 +1,47 @@
-/// One item of an entry of a zone file, escapes still in it.
+/// One token of a zone file entry, with its escapes unresolved.
 public struct TextToken: Hashable, Sendable {
     /// The octets between the blanks, or between the quotes.
     public var octets: ArraySlice<UInt8>
-    /// Whether it stood in quotes.
+    /// Whether the token was quoted.
     public var isQuoted: Bool
 
-    /// An item with its octets as they stand in the file.
+    /// Creates a token from the octets as they appear in the file.
     public init(octets: ArraySlice<UInt8>, isQuoted: Bool = false) {
         self.octets = octets
         self.isQuoted = isQuoted
     }
 
-    /// The octets as text, for messages: unprintable ones replaced, cut at 80.
+    /// The token for error messages, truncated to 80 octets and with unprintable octets replaced.
     public var text: String {
         let shown = octets.prefix(80).map { (0x20...0x7e).contains($0) ? $0 : 0x3f }
         return String(decoding: shown, as: UTF8.self) + (octets.count > 80 ? "…" : "")
     }
 }
 
-/// Splits a zone file into entries: blanks, comments, quotes, and parentheses over several lines (RFC 1035 §5.1).
+/// Splits a zone file into entries and tokens, handling comments, quotes and multi-line parentheses (RFC 1035 §5.1).
 ///
-/// Works on octets; a carriage return counts as a blank, and ends a line where no line ends otherwise. A byte order
-/// mark at the beginning is skipped. O(length) over the whole file.
+/// A carriage return is whitespace, unless the file has no line feeds, in which case it ends a line. A leading byte
+/// order mark is skipped. Lexing the whole file takes O(length).
 public struct MasterFileLexer: Sendable {
-    /// Why a file cannot be split.
+    /// A syntax error in a zone file.
     public enum Failure: Error, Hashable, Sendable {
-        /// A quote without its partner before the end of the line.
+        /// A quoted string is not closed before the end of the line.
         case openQuote(line: Int)
-        /// A parenthesis without its partner: the end of the file or a second `)` comes first.
+        /// A `(` is still open at the end of the file, or a `)` has no matching `(`.
         case unbalancedParenthesis(line: Int)
-        /// An entry of more items than any record has.
+        /// An entry has more tokens than any record needs.
         case tooManyItems(line: Int)
     }
 
-    /// The most items one entry may have.
+    /// The maximum number of tokens in one entry.
     public static let itemsMax = 16_384
 
     private let octets: [UInt8]
     private var at = 0
     private var nextLine = 1
-    /// The line on which the last entry begins, from 1.
+    /// The 1-based line on which the most recent entry starts.
     public private(set) var line = 0
-    /// Whether the last entry begins with a blank: its owner is that of the entry before.
+    /// Whether the most recent entry starts with whitespace, which means that it has the previous entry's owner.
     public private(set) var startsWithBlank = false
 
     /// Starts at the beginning of a file.
@@ -51,7 +51,7 @@ public struct MasterFileLexer: Sendable {
         at = octets.starts(with: Self.byteOrderMark) ? Self.byteOrderMark.count : 0
     }
 
-    /// Puts the items of the next entry that has any into `tokens`. Returns false at the end of the file.
+    /// Replaces `tokens` with those of the next non-empty entry. Returns false at the end of the file.
     public mutating func next(into tokens: inout [TextToken]) throws(Failure) -> Bool {
         repeat {
             guard at < octets.count else { return false }
@@ -117,7 +117,7 @@ public struct MasterFileLexer: Sendable {
                 return TextToken(octets: octets[start..<(at - 1)], isQuoted: true)
             }
             let isEscape = octets[at] == Self.backslash && at + 1 < octets.count
-            // An escaped end of the line belongs to the text.
+            // An escaped newline is part of the string.
             if isEscape, octets[at + 1] == Self.newline { nextLine += 1 }
             at += isEscape ? 2 : 1
         }

@@ -12,10 +12,10 @@ enum NameText {
         return (UInt8(value), at + 4)
     }
 
-    /// Appends the wire form of `text` to `wire`, without the closing zero when the text is relative (no dot at its
-    /// end) and with it when it is absolute. `.` alone is the root. Letter case is kept.
+    /// Appends the wire format of `text` to `wire`, preserving letter case. The terminating zero is appended only if
+    /// the text is absolute (ends in a dot). `.` alone is the root.
     ///
-    /// Returns true when the text is absolute. Offsets in errors count octets of the text.
+    /// Returns true if the text is absolute. Error offsets refer to octets of `text`.
     static func parse(_ text: borrowing Span<UInt8>, into wire: inout [UInt8]) throws(WireError) -> Bool {
         let start = wire.count
         if text.count == 1, text[0] == dot {
@@ -57,7 +57,7 @@ enum NameText {
         return false
     }
 
-    /// Wire form of absolute text; text without a dot at its end means the same.
+    /// Returns the wire format of a name, treating it as absolute with or without a trailing dot.
     static func wire(_ text: String) throws(WireError) -> [UInt8] {
         var wire: [UInt8] = []
         let octets = Array(text.utf8)
@@ -66,7 +66,7 @@ enum NameText {
         return wire
     }
 
-    /// Dotted text with a dot at its end; `.` for the root.
+    /// Formats a name as escaped text with a trailing dot, or `.` for the root.
     static func format(_ wire: [UInt8]) -> String {
         var text: [UInt8] = []
         text.reserveCapacity(wire.count)
@@ -80,14 +80,14 @@ enum NameText {
 
     private static func appendEscaped(_ octet: UInt8, to text: inout [UInt8]) {
         switch octet {
-        // . " $ ( ) ; @ and the backslash mean something in a zone file.
+        // The characters . " $ ( ) ; @ and backslash are special in a zone file.
         case dot, 0x22, 0x24, 0x28, 0x29, 0x3b, 0x40, backslash: text += [backslash, octet]
         case 0x21...0x7e: text.append(octet)
         default: appendDecimalEscape(octet, to: &text)
         }
     }
 
-    /// The octets of a character string, escapes resolved; nil when one is broken.
+    /// Resolves the escapes in a character string. Returns nil if an escape is invalid.
     static func unescaped(_ text: ArraySlice<UInt8>) -> [UInt8]? {
         guard text.contains(backslash) else { return Array(text) }
         var octets: [UInt8] = []
@@ -106,7 +106,7 @@ enum NameText {
         return octets
     }
 
-    /// The inside of a quoted character string.
+    /// Escapes a character string for use between quotes.
     static func escapedString(_ octets: ArraySlice<UInt8>) -> String {
         var text: [UInt8] = []
         for octet in octets {
@@ -119,7 +119,7 @@ enum NameText {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// `\DDD`.
+    /// Appends a `\DDD` escape.
     private static func appendDecimalEscape(_ octet: UInt8, to text: inout [UInt8]) {
         text += [backslash, 0x30 + octet / 100, 0x30 + octet / 10 % 10, 0x30 + octet % 10]
     }

@@ -1,4 +1,4 @@
-/// Numbers of zone files: plain decimals, and times with units.
+/// Parses the numbers in zone files: plain decimals, and durations with units.
 public enum NumberText {
     /// Reads decimal digits up to `limit`; nil for anything else.
     public static func decimal(_ text: ArraySlice<UInt8>, limit: UInt32 = .max) -> UInt32? {
@@ -11,8 +11,8 @@ public enum NumberText {
         return value <= UInt64(limit) ? UInt32(value) : nil
     }
 
-    /// Reads seconds, plain (`5400`) or with units in either letter case (`1h30m`, `2W`); nil for anything else or
-    /// more than `limit`. Each unit may come once, largest first or not; a number without one must stand alone.
+    /// Parses a duration in seconds, either plain (`5400`) or with case-insensitive units in any order (`1h30m`, `2W`).
+    /// A number without a unit cannot be combined with others. Returns nil if the text is invalid or exceeds `limit`.
     public static func seconds(_ text: ArraySlice<UInt8>, limit: UInt32 = .max) -> UInt32? {
         if let plain = decimal(text, limit: limit) { return plain }
         var total: UInt64 = 0
@@ -45,16 +45,17 @@ public enum NumberText {
 }
 
 extension NumberText {
-    /// The digits of a number that is not below zero, with zeros before them up to `width`.
+    /// Formats a non-negative number, padded with leading zeros to `width` digits.
     package static func padded(_ number: Int, _ width: Int, radix: Int = 10, uppercase: Bool = false) -> String {
         let digits = String(number, radix: radix, uppercase: uppercase)
         return String(repeating: "0", count: max(0, width - digits.count)) + digits
     }
 }
 
-/// Points in time of signatures: YYYYMMDDHHmmSS in UTC (RFC 4034 §3.2).
+/// Signature timestamps, written as YYYYMMDDHHmmSS in UTC (RFC 4034 §3.2).
 enum TimeText {
-    /// Reads fourteen digits, or plain seconds since 1970 of up to ten; nil for anything else or times after 2106.
+    /// Parses a 14-digit timestamp, or up to 10 digits of Unix time in seconds. Returns nil for anything else, or for
+    /// times after 2106.
     static func decode(_ text: ArraySlice<UInt8>) -> UInt32? {
         guard text.count == 14 else { return NumberText.decimal(text) }
         let fields = [4, 2, 2, 2, 2, 2]

@@ -1,6 +1,6 @@
 import Basics
 
-/// Octets that zone files write as one item, each kind in a way of its own.
+/// The type-specific notations in which zone files write binary data as one token.
 enum OctetNotation: Hashable, Sendable {
     /// `00-00-5e-00-53-2a` (RFC 7043 §3.2).
     case eui48
@@ -8,12 +8,12 @@ enum OctetNotation: Hashable, Sendable {
     case eui64
     /// Half of an IPv6 address as four groups: `2001:0db8:1140:1000` (RFC 6742 §2.1.2).
     case locator
-    /// `0x47.0005.80…`, the dots without a meaning (RFC 1706 §7).
+    /// `0x47.0005.80…`, where dots are ignored (RFC 1706 §7).
     case nsap
     /// `39.246f…` in hexadecimal, or `+61.2.0000.0000`: a telephone number.
     case atm
 
-    /// Their number; nil for all up to the end of the data.
+    /// The length of the field in octets, or nil if it extends to the end of the RDATA.
     var octets: Int? {
         switch self {
         case .eui48: 6
@@ -22,7 +22,7 @@ enum OctetNotation: Hashable, Sendable {
         }
     }
 
-    /// What may stand there, for messages.
+    /// A description of the notation for error messages.
     var expected: String {
         switch self {
         case .eui48: "six bytes such as 00-00-5e-00-53-2a"
@@ -49,7 +49,7 @@ enum OctetNotation: Hashable, Sendable {
         }
     }
 
-    /// nil when there is no text for these octets.
+    /// Formats the octets, or returns nil if the notation cannot represent them.
     func encode(_ octets: ArraySlice<UInt8>) -> String? {
         switch self {
         case .eui48, .eui64: return octets.map { HexText.lower([$0]) }.joined(separator: "-")
@@ -64,7 +64,7 @@ enum OctetNotation: Hashable, Sendable {
         }
     }
 
-    /// Groups of hexadecimal digits, each for `size` octets; leading zeros may be left out.
+    /// Parses groups of hexadecimal digits of `size` octets each. Leading zeros may be omitted.
     private static func groups(_ text: ArraySlice<UInt8>, of size: Int, count: Int?, separator: UInt8) -> [UInt8]? {
         let groups = text.split(separator: separator, omittingEmptySubsequences: false)
         guard groups.count == count else { return nil }
@@ -89,7 +89,7 @@ enum OctetNotation: Hashable, Sendable {
 enum Base32Text {
     private static let alphabet = Array("0123456789ABCDEFGHIJKLMNOPQRSTUV".utf8)
 
-    /// Nil when a character is foreign, or bits are left over that are set.
+    /// Decodes base 32. Returns nil for an invalid character, an invalid length or non-zero trailing bits.
     static func decode(_ text: ArraySlice<UInt8>) -> [UInt8]? {
         var octets: [UInt8] = []
         var bits: UInt32 = 0

@@ -1,12 +1,12 @@
 import Basics
 import HTTPServer
 
-/// A file that pages load. Its name changes with its content, so that browsers may keep it for ever.
+/// A static file for the pages. Its name includes a content hash, so browsers may cache it forever.
 final class Asset: Sendable {
     let name: String
     private let type: String
     private let plain: [UInt8]
-    /// Compressed once, not for each reader.
+    /// The gzip form, compressed once for all requests.
     private let compressed: [UInt8]
 
     private init(_ stem: String, _ ending: String, type: String, _ text: String) {

@@ -1,6 +1,6 @@
-/// An attribute of an element of HTML or SVG.
+/// An HTML or SVG attribute.
 struct Attribute: Sendable {
-    /// Those that hold text, which nothing runs or follows.
+    /// Attributes whose values are plain text, never a script or a URL.
     enum Name: String {
         case ariaCurrent = "aria-current"
         case ariaHidden = "aria-hidden"
@@ -30,7 +30,7 @@ struct Attribute: Sendable {
 
     private init(_ name: String, _ link: Link) { (self.name, value) = (name, link.text) }
 
-    /// One that is there or not.
+    /// Returns a boolean attribute, or nil if it is not set.
     static func flag(_ name: Name, _ isSet: Bool = true) -> Attribute? { isSet ? Attribute(name, "") : nil }
     static func `class`(_ names: String) -> Attribute { Attribute(.class, names) }
     static func id(_ id: String) -> Attribute { Attribute(.id, id) }
@@ -38,6 +38,6 @@ struct Attribute: Sendable {
     static func href(_ link: Link) -> Attribute { Attribute("href", link) }
     static func src(_ link: Link) -> Attribute { Attribute("src", link) }
     static func action(_ link: Link) -> Attribute { Attribute("action", link) }
-    /// Where the page hears of changes.
+    /// The URL of the page's event stream.
     static func events(_ link: Link) -> Attribute { Attribute("data-events", link) }
 }

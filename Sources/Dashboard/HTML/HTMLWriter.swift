@@ -1,7 +1,7 @@
-/// HTML, written front to back.
+/// A streaming HTML writer.
 ///
-/// What users wrote stays text, by construction: elements and attributes are named by cases, none of which runs a
-/// script, addresses are `Link`s, and all other text is escaped.
+/// It prevents injection by construction: elements and attributes are enum cases, none of which runs inline script,
+/// URLs are `Link`s, and all other text is escaped.
 struct HTMLWriter: Sendable {
     enum Element: String {
         case a, article, aside, body, button, code, datalist, dd, details, div, dl, dt, fieldset, footer, form, h1, h2
@@ -9,7 +9,7 @@ struct HTMLWriter: Sendable {
         case script, section, select, span, strong, summary, svg, table, tbody, td, textarea, th, thead, time, title
         case tr, ul
 
-        /// Whether it has neither content nor an end.
+        /// Whether the element has no content and no end tag.
         fileprivate var isVoid: Bool {
             switch self {
             case .input, .link, .meta: true
@@ -20,7 +20,7 @@ struct HTMLWriter: Sendable {
 
     private(set) var bytes: [UInt8]
 
-    /// A document, or a part of one.
+    /// - Parameter isDocument: Whether to start with a doctype rather than write a fragment.
     init(isDocument: Bool = false) { bytes = isDocument ? Array("<!DOCTYPE html>\n".utf8) : [] }
 
     mutating func add(
@@ -32,7 +32,7 @@ struct HTMLWriter: Sendable {
         bytes += "</\(element.rawValue)>".utf8
     }
 
-    /// An element with text in it.
+    /// Adds an element that contains only text.
     mutating func add(_ element: Element, _ attributes: Attribute?..., text: String) {
         begin(element, attributes)
         escape(text)
@@ -51,7 +51,7 @@ struct HTMLWriter: Sendable {
         bytes.append(UInt8(ascii: ">"))
     }
 
-    /// For text and for values in quotation marks alike.
+    /// Escapes text for both element content and quoted attribute values.
     private mutating func escape(_ text: String) {
         for octet in text.utf8 {
             switch octet {
@@ -60,7 +60,7 @@ struct HTMLWriter: Sendable {
             case UInt8(ascii: ">"): bytes += "&gt;".utf8
             case UInt8(ascii: "\""): bytes += "&quot;".utf8
             case UInt8(ascii: "'"): bytes += "&#39;".utf8
-            // No document may have these, not even escaped (WHATWG HTML, section 13.2.3.5).
+            // Control characters are not allowed, even escaped (WHATWG HTML, section 13.2.3.5).
             case 0..<0x09, 0x0b, 0x0c, 0x0e..<0x20, 0x7f: bytes += "\u{fffd}".utf8
             default: bytes.append(octet)
             }

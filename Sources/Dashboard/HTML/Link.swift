@@ -1,7 +1,7 @@
 import Basics
 import HTTPServer
 
-/// A place of the dashboard. Links lead nowhere else, whatever stands in their queries.
+/// A URL within the dashboard. It cannot point anywhere else, whatever its query contains.
 struct Link: Sendable {
     enum Place: String, CaseIterable {
         case services = "/ui/"
@@ -22,7 +22,7 @@ struct Link: Sendable {
 
     let text: String
 
-    /// - Parameter query: without those that are nil or empty.
+    /// - Parameter query: The parameters. Those with nil or empty values are omitted.
     init(_ place: Place, _ query: KeyValuePairs<String, String?> = [:]) {
         self.init(place, query.map { ($0.key, $0.value) })
     }
@@ -34,10 +34,10 @@ struct Link: Sendable {
         text = place.rawValue + (items.isEmpty ? "" : "?" + items.joined(separator: "&"))
     }
 
-    /// A file that belongs to the pages.
+    /// Links to a static file.
     init(_ asset: Asset) { text = "/ui/assets/" + asset.name }
 
-    /// A place within the page.
+    /// Links to an element of the current page.
     init(within id: StaticString) { text = "#\(id)" }
 
     /// The query with its question mark; empty when there is none.

@@ -1,6 +1,6 @@
-/// What has happened to instances, the newest first.
+/// The recent instance changes, newest first.
 struct ChangesPage {
-    /// Rows that it has at most.
+    /// The maximum number of rows.
     static let rows = 200
 
     let visit: Visit

@@ -2,11 +2,11 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The members of the cluster, and what this node says of itself.
+/// The cluster's members and this node's status.
 struct ClusterPage {
-    /// Nil where there is no cluster.
+    /// Nil on a standalone server.
     let members: [JSONValue]?
-    /// Why the members are not known, in the words of the API.
+    /// The API's error message if the members are unavailable.
     let problem: String
     let status: JSONValue?
 
@@ -68,13 +68,13 @@ struct ClusterPage {
 }
 
 extension HTMLWriter {
-    /// A short time in a unit that fits.
+    /// Formats a short duration in microseconds or milliseconds.
     static func time(milliseconds value: Double) -> String {
         guard value.isFinite, value >= 0, value < 1e9 else { return "–" }
         if value < 1 { return "\(decimal((value * 1_000).rounded())) µs" }
         return "\(decimal(value < 100 ? (value * 10).rounded() / 10 : value.rounded())) ms"
     }
 
-    /// Without the fraction of a whole number.
+    /// Formats a number, omitting `.0`.
     static func decimal(_ value: Double) -> String { Int64(exactly: value).map(String.init) ?? "\(value)" }
 }

@@ -2,11 +2,11 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// All that is known of one instance, and what can be done with it.
+/// An instance's details and actions.
 struct InstancePage {
     let visit: Visit
     let instance: ShownInstance
-    /// What somebody has just done with it, as the address says.
+    /// Confirmation messages, by the value of the `done` query parameter.
     private static let done = [
         "registered": "Instance registered.", "changed": "Status updated.",
     ]
@@ -85,7 +85,7 @@ struct InstancePage {
 }
 
 extension HTMLWriter {
-    /// A line of a list of facts.
+    /// Adds a term and its description to a `<dl>`.
     mutating func fact(_ title: String, _ content: (inout HTMLWriter) -> Void) {
         add(.div) { html in
             html.add(.dt, text: title)
@@ -94,9 +94,9 @@ extension HTMLWriter {
     }
 }
 
-/// Asks whether a change of an instance is meant, and says what follows from it.
+/// Asks the user to confirm a change to an instance, and explains its effect.
 struct ChangePage {
-    /// What the address says for an instance that is to go.
+    /// The value of the `to` parameter that requests deregistration.
     static let gone = "gone"
 
     let visit: Visit
@@ -105,7 +105,7 @@ struct ChangePage {
 
     private var isDeregistration: Bool { wish == Self.gone }
 
-    /// Whether it can be done at all.
+    /// Whether the instance allows this change.
     var isPossible: Bool { isDeregistration ? instance.canBeDeregistered : instance.statuses.contains(wish) }
 
     var title: String { isDeregistration ? "Deregister this instance?" : "Set this instance to \(wish)?" }
@@ -138,7 +138,7 @@ struct ChangePage {
     }
 }
 
-/// What is shown for an instance that there is not.
+/// The page for an instance that does not exist.
 struct GonePage {
     let id: String
 

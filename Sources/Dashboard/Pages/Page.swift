@@ -2,12 +2,12 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What all pages have: where one is, how the server is, and how to get elsewhere.
+/// The layout shared by all pages: navigation, server status and footer.
 struct Page: Sendable {
-    /// A server, by what it says at `/api/v1/status`.
+    /// The server's name and its `/api/v1/status` document.
     struct Server: Sendable {
         let node: String
-        /// Nil for those who may not see it.
+        /// Nil if the user may not see the status.
         let status: JSONValue?
     }
 
@@ -19,11 +19,11 @@ struct Page: Sendable {
     let visit: Visit
     let server: Server
     let title: String
-    /// The view that it belongs to.
+    /// The navigation item to highlight.
     let place: Link.Place
-    /// Where it hears that something has changed; nil: it looks every now and then.
+    /// The event stream that triggers a refresh; nil if the page polls.
     var events: Link?
-    /// Whether it is asked for anew while it is shown.
+    /// Whether the page refreshes while it is open.
     var isLive = true
 
     func answer(_ status: HTTPStatus = .ok, _ main: (inout HTMLWriter) -> Void) -> HTTPAnswer {
@@ -78,7 +78,7 @@ struct Page: Sendable {
         }
     }
 
-    /// Why the node is not ready, and what works less well than it should.
+    /// Writes why the node is not ready or is degraded.
     private func problems(_ html: inout HTMLWriter) {
         guard let status = server.status else { return }
         let reasons = status.strings("not_ready").map { ("Not ready", $0) }
@@ -109,9 +109,9 @@ struct Page: Sendable {
     }
 }
 
-/// What several pages consist of.
+/// Components shared by several pages.
 extension HTMLWriter {
-    /// A form that changes something.
+    /// Adds a POST form with the CSRF token.
     mutating func form(
         _ action: Link, _ visit: Visit, _ attributes: Attribute?..., content: (inout HTMLWriter) -> Void
     ) {
@@ -125,7 +125,7 @@ extension HTMLWriter {
         add(.input, .init(.type, "hidden"), .init(.name, name), .init(.value, value))
     }
 
-    /// A status: a colour for those in a hurry, and always the word.
+    /// Adds a status label. The colour is always accompanied by the text.
     mutating func status(_ text: String) {
         let kind =
             switch text.uppercased() {
@@ -142,9 +142,9 @@ extension HTMLWriter {
         if hasMore { add(.span, .class("tag"), text: "…") }
     }
 
-    /// A table whose rows become cards where there is no room.
+    /// Adds a table whose rows become cards on narrow screens.
     ///
-    /// - Parameter sorting: the current order, and the address that the headings of sortable columns link to.
+    /// - Parameter sorting: The current order, and the address that the headings of sortable columns link to.
     mutating func table(
         _ label: String, _ columns: [Column], sorting: (order: ListOrder, address: ListAddress)? = nil,
         rows: (inout HTMLWriter) -> Void
@@ -180,7 +180,7 @@ extension HTMLWriter {
 
     mutating func cell(_ column: Column, _ text: String) { cell(column) { $0.text(text) } }
 
-    /// One of several values of a filter or a field.
+    /// Adds a labelled `<select>`.
     mutating func choice(
         _ name: String, label: String, _ options: [(value: String, title: String)], chosen: String
     ) {
@@ -201,7 +201,7 @@ extension HTMLWriter {
 /// A column of a table.
 struct Column: Sendable {
     let title: String
-    /// The class of its cells, which gives them their width.
+    /// The CSS class of its cells, which sets their width.
     let kind: String
     /// Nil if the table cannot be sorted by this column.
     let sortField: ListOrder.Field?
@@ -213,7 +213,7 @@ struct Column: Sendable {
 
 /// The part of a long list that a page shows.
 struct ListPart: Sendable {
-    /// Rows of a page.
+    /// The number of rows per page.
     static let rows = 100
 
     let count: Int

@@ -1,12 +1,12 @@
 import HTTPServer
 import JSON
 
-/// Registers an instance by hand.
+/// The form for registering an instance manually.
 struct RegisterPage {
     let visit: Visit
-    /// What was written so far, by the fields' names.
+    /// Returns the value entered so far for a field name.
     let value: @Sendable (String) -> String
-    /// Why it was not taken; empty before the first try.
+    /// Why the last submission was rejected; empty before the first.
     let problem: String
 
     private static let types = ["tcp", "udp", "http", "https", "user"]
@@ -54,7 +54,7 @@ struct RegisterPage {
         }
     }
 
-    /// The form as a body of the API, which checks the rest.
+    /// Converts the form to a request body for the HTTP API, which does the remaining validation.
     static func body(of form: PostedForm) throws(APIError) -> [UInt8] {
         var json = JSONOutput()
         json.beginObject()

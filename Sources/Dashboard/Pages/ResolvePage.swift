@@ -2,16 +2,16 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Asks the DNS, and says why it answers so.
+/// Resolves a DNS name and explains the answer.
 struct ResolvePage {
     private static let types = ["A", "AAAA", "SRV", "TXT", "PTR", "MX", "CNAME", "NS", "SOA", "ANY"]
 
     let visit: Visit
     let name: String
     let type: String
-    /// The answer, as `/api/v1/lookup` writes it; nil before the first question.
+    /// The response of `/api/v1/lookup`; nil before the first query.
     let answer: JSONValue?
-    /// Why there is none.
+    /// The error message if the lookup failed.
     let problem: String
 
     private static let owner = Column("Name", "name")
@@ -29,7 +29,7 @@ struct ResolvePage {
                     .input, .init(.type, "search"), .init(.name, "name"), .init(.value, name), .flag(.required),
                     .init(.placeholder, "web.skydns.local"), .init(.autocomplete, "off"), .init(.spellcheck, "false"))
             }
-            // For an address its name is asked, else addresses.
+            // The default type is PTR for an IP address and A otherwise.
             html.choice("type", label: "Type", [("", "A or PTR")] + Self.types.map { ($0, $0) }, chosen: type)
             html.add(.button, .class("main"), text: "Resolve")
         }

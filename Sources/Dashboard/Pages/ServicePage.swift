@@ -8,7 +8,7 @@ struct ServicePage {
     let service: String
     let filter: ListFilter
     let order: ListOrder
-    /// What the DNS answers with all of them.
+    /// The DNS names that resolve to all of the service's instances.
     let names: [String]
     let list: InstanceList
     let part: ListPart
@@ -97,13 +97,13 @@ struct ServicePage {
 }
 
 extension HTMLWriter {
-    /// A name of the DNS, which leads to its answer.
+    /// Adds a DNS name that links to the Resolve page.
     mutating func name(_ name: String, _ visit: Visit) {
         let link = Link(.resolve, ["name": name, "ns": visit.shown(visit.namespace)])
         add(.a, .class("dns"), .href(link), .init(.title, "Resolve \(name)"), text: name)
     }
 
-    /// What is left of a lease; the script counts it down.
+    /// Adds a lease's remaining time, which the script counts down.
     mutating func lease(_ lease: ShownInstance.Lease) {
         switch lease {
         case .none: add(.span, .class("hint"), text: "none")
@@ -116,7 +116,7 @@ extension HTMLWriter {
         }
     }
 
-    /// As the script writes it, too.
+    /// Formats a duration in the same way as the script.
     static func left(_ milliseconds: Int64) -> String {
         let seconds = (milliseconds + 999) / 1_000
         return switch seconds {

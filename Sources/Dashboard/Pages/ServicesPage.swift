@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The first page: how the server is, all services, and what has changed of late.
+/// The home page: server status, all services and recent changes.
 struct ServicesPage {
     let visit: Visit
     let filter: ListFilter
@@ -12,7 +12,7 @@ struct ServicesPage {
     let namespaces: [String]
     let changes: [ShownChange]
     let traffic: [TrafficSample]
-    /// Members of the cluster and sources, as the API lists them; nil for those who may not see them.
+    /// The cluster members from the API; nil if the user may not see them. The same applies to `sources`.
     let members: [JSONValue]?
     let sources: [JSONValue]?
 
@@ -143,7 +143,7 @@ extension HTMLWriter {
         }
     }
 
-    /// A figure that is seen at a glance.
+    /// Adds a summary tile with one prominent number.
     mutating func tile(_ title: String, _ value: String, note: String, isBad: Bool, to link: Link?) {
         add(.div, .class(isBad ? "tile bad" : "tile")) { html in
             html.add(.h2, text: title)

@@ -1,8 +1,8 @@
 import HTTPServer
 
-/// What somebody gets who has to say first who he is.
+/// The sign-in page.
 struct SignInPage {
-    /// Why a token that was given does not do; empty when there was none.
+    /// Why the token was rejected; empty if none was sent.
     let problem: String
 
     func write(into html: inout HTMLWriter) {
@@ -31,7 +31,7 @@ struct SignInPage {
     }
 }
 
-/// What somebody gets who asks for what there is not, or not for him.
+/// The error page, for example for a missing page or denied access.
 struct RefusalPage {
     let error: APIError
 

@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Where services come from that do not register themselves.
+/// The status of the discovery sources.
 struct SourcesPage {
     let sources: [JSONValue]
 

@@ -1,11 +1,11 @@
-/// What the DNS had to do at one moment.
+/// One sample of DNS traffic.
 package struct TrafficSample: Sendable {
-    /// Those that a chart has room for.
+    /// The number of samples that a chart shows.
     package static let shown = 150
 
-    /// Questions a second.
+    /// Queries per second.
     package var questions: Double
-    /// Half of the answers took no longer, and 99 of 100; in milliseconds, nil when there were none.
+    /// The median latency in milliseconds; nil if there were no queries. `slowest` is the 99th percentile.
     package var median: Double?
     package var slowest: Double?
 
@@ -16,7 +16,7 @@ package struct TrafficSample: Sendable {
     }
 }
 
-/// Questions a second and the time that answers take, over the last minutes.
+/// Charts of the DNS query rate and latency over the last few minutes.
 struct TrafficCharts {
     let samples: [TrafficSample]
 
@@ -49,7 +49,7 @@ struct TrafficCharts {
     private static let width = 240.0
     private static let height = 40.0
 
-    /// Lines with a common scale. Where there is no value, there is no line.
+    /// Draws lines on a common scale, with gaps for missing values.
     private func chart(_ label: String, _ lines: [(kind: String, values: [Double?])], _ html: inout HTMLWriter) {
         let top = lines.flatMap { $0.values.compactMap { $0 } }.max() ?? 0
         html.add(
@@ -62,7 +62,7 @@ struct TrafficCharts {
         }
     }
 
-    /// - Parameter room: how many values the width is for; the newest stands at its end.
+    /// - Parameter room: The number of values that fill the width. The newest is at the right edge.
     static func path(_ values: [Double?], top: Double, room: Int) -> String {
         var path = ""
         var isOpen = false

@@ -1,9 +1,9 @@
 import HTTPServer
 import RegistryStore
 
-/// Which instances a list is of.
+/// Selects the instances that a list shows.
 struct ListFilter: Sendable {
-    /// All statuses but the one that the DNS answers.
+    /// The status filter that matches every instance that is not `UP`.
     static let notUp = "not-up"
 
     let search: String
@@ -24,7 +24,7 @@ struct ListFilter: Sendable {
 
     var isEmpty: Bool { needle.isEmpty && tag.isEmpty && status.isEmpty && source.isEmpty }
 
-    /// What stands in a link to the same list.
+    /// The query parameters that reproduce this filter.
     var query: [(name: String, value: String?)] {
         [("q", search), ("tag", tag), ("status", status), ("source", source)]
     }
@@ -61,9 +61,9 @@ struct ListFilter: Sendable {
     private static func lower(_ octet: UInt8) -> UInt8 { octet &- 0x41 < 26 ? octet | 0x20 : octet }
 }
 
-/// How an entry is shown, whichever door wrote it.
+/// Display values for an entry written through any API.
 extension Entry {
-    /// A plain SkyDNS value has no status and is answered.
+    /// The status. A plain SkyDNS value has none and always resolves, so it counts as `UP`.
     var shownStatus: String { instance.map { $0.status.isEmpty ? "UP" : $0.status } ?? "UP" }
 
     var isUp: Bool { instance?.isAnswering ?? true }
@@ -73,7 +73,7 @@ extension Entry {
         return registration.map { SkyDNSMessage.defaultEndpoint($0.host, $0.port) } ?? ""
     }
 
-    /// The door or the catalog that it is from, in a word.
+    /// The name of the API or source that the entry came from.
     var sourceName: String {
         if let catalog = catalogOrigin { return catalog.source }
         guard storedValue == nil, let instance else { return "etcd" }

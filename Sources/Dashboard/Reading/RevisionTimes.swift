@@ -1,30 +1,32 @@
 package import RegistryStore
 import Synchronization
 
-/// When revisions were reached, to a second. Nothing else tells when a lease has ended: all nodes have to give its end
-/// the same version, and so none gives its own time.
+/// Records when revisions were reached, to the second.
+///
+/// This is the only source for the time of a lease expiry: all nodes must give an expiry the same version, so it
+/// carries no timestamp.
 package final class RevisionTimes: Sendable {
-    /// Seconds that are remembered. What happened before them is shown as the oldest of them.
+    /// The number of samples retained, at most one per second. Older revisions get the time of the oldest sample.
     private static let memory = 3_600
 
-    /// Revisions that grow, with the Unix milliseconds at which they were seen first.
+    /// Increasing revisions, each with the Unix milliseconds at which it was first seen.
     private let seen = Mutex<[(revision: Int64, time: Int64)]>([])
     private let clock: RegistryClock
 
     package init(clock: RegistryClock = .system) { self.clock = clock }
 
-    /// To be called once a second.
+    /// Records the current revision. Call this once a second.
     package func note(_ revision: Int64) {
         let now = clock.unixMilliseconds()
         seen.withLock { seen in
-            // Another row of revisions may begin lower.
+            // The revision sequence may have restarted at a lower number.
             if let last = seen.last, revision < last.revision { seen.removeAll() }
             if seen.last?.revision != revision { seen.append((revision, now)) }
             if seen.count > Self.memory { seen.removeFirst() }
         }
     }
 
-    /// Unix milliseconds; now for what is newer than the last look.
+    /// Returns a revision's time in Unix milliseconds, or the current time if it is newer than the last sample.
     func time(of revision: Int64) -> Int64 {
         let known = seen.withLock { seen -> Int64? in
             var (low, high) = (0, seen.count)

@@ -8,9 +8,9 @@ enum ServiceHealth: Int, Sendable {
     init(healthy count: Int, of total: Int) { self = count == total ? .healthy : count == 0 ? .down : .degraded }
 }
 
-/// A service, in a line.
+/// One row of the service list.
 struct ServiceSummary: Sendable {
-    /// Different tags and sources that a line has room for.
+    /// The maximum number of distinct tags, and of sources, in a row.
     private static let wordsMax = 6
 
     let namespace: Namespace
@@ -20,7 +20,7 @@ struct ServiceSummary: Sendable {
     private(set) var tags: [String] = []
     private(set) var hasMoreTags = false
     private(set) var sources: [String] = []
-    /// Whether any of its instances is looked for.
+    /// Whether any of its instances matches the filter.
     fileprivate(set) var isWanted = false
 
     var health: ServiceHealth { ServiceHealth(healthy: up, of: instances) }
@@ -37,7 +37,7 @@ struct ServiceSummary: Sendable {
     }
 }
 
-/// All services that somebody may see, and what can be asked of them. O(instances).
+/// The services that a user may see, with totals and filter choices. O(instances).
 struct ServiceList: Sendable {
     private(set) var wanted: [ServiceSummary] = []
     private(set) var services = 0
@@ -47,12 +47,12 @@ struct ServiceList: Sendable {
     private(set) var down = 0
     private(set) var choices = FilterChoices()
 
-    /// - Parameter namespaces: those of registrations.
+    /// - Parameter namespaces: Namespaces of kind `registrations`.
     init(_ registry: Registry, _ namespaces: [Namespace], _ filter: ListFilter) async {
         for namespace in namespaces {
             var current: ServiceSummary?
             for (index, entry) in registry.instances(namespace: namespace).enumerated() {
-                // A long list lets short requests through.
+                // Lets other requests run while a long list is read.
                 if index % 1_024 == 1_023 { await Task.yield() }
                 guard let identity = entry.identity else { continue }
                 if let finished = current, !finished.name.isExactly(identity.service) {

@@ -1,12 +1,12 @@
 import HTTPServer
 import RegistryStore
 
-/// A change of an instance, as people tell it.
+/// An instance change, prepared for display.
 struct ShownChange: Sendable {
     enum Kind: String {
         case registered, updated, deregistered, expired
 
-        /// What has happened, as a status whose colour fits.
+        /// The CSS class that sets the event's colour.
         var sign: String {
             switch self {
             case .registered: "good"
@@ -24,7 +24,7 @@ struct ShownChange: Sendable {
     let time: Int64
     private let key: String
 
-    /// Nil for what is no change of an instance.
+    /// Returns nil if the change does not affect an instance's content.
     init?(revision: Int64, _ change: Change, _ times: RevisionTimes) {
         guard change.contentChanged, !change.isReshown, let entry = change.current ?? change.previous,
             entry.namespace.kind == .registrations, let identity = entry.identity
@@ -41,7 +41,7 @@ struct ShownChange: Sendable {
         key = "\(revision)/\(entry.namespace.tenant)/\(identity.id)"
     }
 
-    /// The last ones of a namespace, or of all, the newest first.
+    /// Returns the latest changes of a namespace, or of all namespaces if it is nil, newest first.
     static func latest(
         _ registry: Registry, _ times: RevisionTimes, _ namespace: Namespace?, _ limit: Int
     ) -> [ShownChange] {
@@ -59,7 +59,7 @@ struct ShownChange: Sendable {
 
     static let columns = [time, kind, service, instance, endpoint, status]
 
-    /// A line of a short list.
+    /// Writes the change as an item of the "Recent changes" list.
     func item(_ visit: Visit, _ html: inout HTMLWriter) {
         html.add(.li, .init(.dataKey, key)) { html in
             html.time(time)
@@ -82,7 +82,7 @@ struct ShownChange: Sendable {
                 html.add(.a, .href(Link(.instance, ["id": identity.id, "ns": space])), text: identity.id)
             }
             html.cell(Self.endpoint, entry.shownEndpoint)
-            // What is gone has none any more.
+            // A removed instance has no status.
             html.cell(Self.status) { if kind == .registered || kind == .updated { $0.status(entry.shownStatus) } }
         }
     }
@@ -93,10 +93,10 @@ struct ShownChange: Sendable {
 }
 
 extension HTMLWriter {
-    /// A time of the day; the script shows it in the reader's zone.
+    /// Adds a time of day, which the script converts to the browser's time zone.
     mutating func time(_ unixMilliseconds: Int64) {
         let whole = CivilTime(unixMilliseconds: unixMilliseconds / 1_000 * 1_000).rfc3339
-        // Hours, minutes and seconds behind the T.
+        // `HH:MM:SS`, after the `T`.
         add(.time, .init(.datetime, whole), .init(.title, whole), text: String(whole.dropFirst(11).prefix(8)))
     }
 }

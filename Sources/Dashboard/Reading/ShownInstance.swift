@@ -2,13 +2,13 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// An instance as pages show it: what the API says of it, and what is left of its lease.
+/// An instance prepared for display: its API document and its remaining lease.
 struct ShownInstance: Sendable {
     enum Lease: Sendable {
-        /// It stays until somebody deletes it, or as long as its source has it.
+        /// It stays until it is deleted, or as long as its source lists it.
         case none
         case runs(left: Int64, length: Int64)
-        /// An instance that was taken out of service on purpose does not run out.
+        /// The lease is suspended because the instance was taken out of service.
         case paused
 
         init(_ info: LeaseInfo?) {
@@ -22,7 +22,7 @@ struct ShownInstance: Sendable {
 
     let entry: Entry
     let lease: Lease
-    /// The nodes that know of it: the one that counts its lease, or those that see it at its source. Empty when all do.
+    /// The lease's owner node, or the nodes that see the instance at its source. Empty if no node is specific to it.
     let nodes: String
     private let document: JSONValue
 
@@ -30,7 +30,7 @@ struct ShownInstance: Sendable {
         "service_name,ttl,status,metadata,last_heartbeat,tags,dns,dns_reason,dns_names,key,"
         + "priority,weight,text,ttl_answer"
 
-    /// Nil when it is gone.
+    /// Returns nil if the instance does not exist.
     init?(_ id: String, in namespace: Namespace, _ registry: Registry, _ api: InnerCalls) async throws(APIError) {
         let target = "/api/v1/instances/\(URLText.encodePathSegment(id))?fields=\(Self.fields)"
         do throws(APIError) {
@@ -54,24 +54,24 @@ struct ShownInstance: Sendable {
     var endpoint: String { document.member("endpoint")?.member("value")?.stringValue ?? "" }
     var endpointType: String { document.member("endpoint")?.member("type")?.stringValue ?? "" }
     var tags: [String] { document.strings("tags") }
-    /// The names at which the DNS answers with it.
+    /// The DNS names that resolve to this instance.
     var names: [String] { document.strings("dns_names") }
-    /// Why the DNS does not.
+    /// Why the instance does not resolve.
     var silence: String { text("dns_reason") }
     var metadata: JSONValue? { document.member("metadata") }
-    /// Additions that it has, by their names in the API.
+    /// The optional DNS fields that are set, by their API names.
     var additions: [(name: String, value: JSONValue)] {
         ["priority", "weight", "text", "ttl_answer"].compactMap { name in document.member(name).map { (name, $0) } }
     }
     var key: String { text("key") }
-    /// RFC 3339; empty for one without heartbeats.
+    /// The time of the last heartbeat in RFC 3339; empty without a lease.
     var lastHeartbeat: String {
         if case .none = lease { "" } else { text("last_heartbeat") }
     }
 
-    // MARK: What may be done with it here
+    // MARK: Actions
 
-    /// Statuses that it can be given; empty where something else decides.
+    /// The statuses that the dashboard can set; empty if something else controls the status.
     var statuses: [String] {
         switch entry.sourceName {
         case "api" where !entry.isFromCatalog: ["UP", "STARTING", "OUT_OF_SERVICE"]
@@ -80,7 +80,7 @@ struct ShownInstance: Sendable {
         }
     }
 
-    /// Who has to be asked for changes that cannot be made here; nil when all can.
+    /// A hint that says where to make changes that the dashboard cannot make; nil if there are none.
     var keeper: String? {
         if let catalog = entry.catalogOrigin {
             return "This instance was discovered from \(catalog.source) and can only be changed there."
@@ -94,7 +94,7 @@ struct ShownInstance: Sendable {
 
     var canBeDeregistered: Bool { !entry.isFromCatalog }
 
-    /// Gives it another status, by the door that it is from.
+    /// Sets the status through the API that registered the instance.
     func change(to status: String, _ api: InnerCalls) async throws(APIError) {
         let namespace = entry.namespace
         if entry.sourceName == "eureka" {
@@ -122,7 +122,7 @@ struct ShownInstance: Sendable {
 }
 
 extension InnerCalls {
-    /// What is answered, as JSON.
+    /// Sends a GET request and parses the response as JSON.
     func document(
         _ target: String, in namespace: Namespace = .default, from origin: HTTPCall.Origin = HTTPCall.Origin()
     ) async throws(APIError) -> JSONValue {
@@ -136,10 +136,10 @@ extension InnerCalls {
 }
 
 extension JSONValue {
-    /// The texts of a member that is an array; empty when it is none.
+    /// Returns the strings in an array field; empty if it is missing or not an array.
     func strings(_ name: String) -> [String] { member(name)?.arrayValue?.compactMap(\.stringValue) ?? [] }
 
-    /// The objects of a member that is an array.
+    /// Returns the elements of an array field.
     func elements(_ name: String) -> [JSONValue] { member(name)?.arrayValue ?? [] }
 
     func text(_ name: String) -> String { member(name)?.stringValue ?? "" }

@@ -1,17 +1,17 @@
 import HTTPServer
 
-/// What a browser keeps for these pages, and sends to no others.
+/// The dashboard's cookies, which are scoped to `/ui/`.
 enum Cookies {
-    /// The token somebody has signed in with.
+    /// The token that the user signed in with.
     static let token = "regdns_token"
-    /// What forms have to repeat.
+    /// The CSRF token, which forms must repeat.
     static let form = "regdns_form"
-    /// `light` or `dark`; without it the system's choice counts.
+    /// `light` or `dark`. Without it, the system preference applies.
     static let theme = "regdns_theme"
 
-    /// The value of a cookie of ours; nil when there is none or it is none of ours.
+    /// Returns a cookie's value; nil if it is missing, empty or malformed.
     static func value(_ name: String, in call: HTTPCall) -> String? {
-        // Over HTTP/2 cookies come in fields of their own, with commas between.
+        // HTTP/2 sends cookies in separate headers, which arrive here joined by commas.
         for pair in (call.headers[.cookie] ?? "").split(whereSeparator: { $0 == ";" || $0 == "," }) {
             let pair = HeaderText.trimmed(pair)
             guard pair.hasPrefix(name + "=") else { continue }
@@ -20,7 +20,7 @@ enum Cookies {
         return nil
     }
 
-    /// A field that sets a cookie until the browser is closed; an empty value takes it away.
+    /// Returns the `Set-Cookie` value for a session cookie. An empty value deletes the cookie.
     static func setting(_ name: String, _ value: String, for call: HTTPCall) -> String {
         "\(name)=\(URLText.encodePathSegment(value)); Path=/ui/; HttpOnly; SameSite=Strict"
             + (call.saysHTTPS ? "; Secure" : "") + (value.isEmpty ? "; Max-Age=0" : "")

@@ -1,12 +1,12 @@
 import HTTPServer
 
-/// A form that one of our pages has sent.
+/// A submitted form that passed the CSRF checks.
 ///
-/// Another site's page can send forms here as well, with the cookies of a browser that takes `SameSite` lightly, and to
-/// a server that asks nobody who he is. What it cannot do is to read the mark that our pages have, in a cookie and in
-/// each form, or to say that it is one of ours.
+/// Another site can also submit forms here: with cookies if the browser does not enforce `SameSite`, or to a server
+/// without authentication. It cannot read the CSRF token, which must match between a cookie and the form, and it cannot
+/// forge its origin.
 struct PostedForm: Sendable {
-    /// The field with the mark.
+    /// The field that holds the CSRF token.
     static let markField = "form"
 
     private let fields: [(name: String, value: String)]
@@ -20,12 +20,12 @@ struct PostedForm: Sendable {
         }
     }
 
-    /// The last value of a field without blanks around it; empty when there is none.
+    /// The last value of a field, trimmed; empty if it is missing.
     subscript(_ name: String) -> String {
         String(HeaderText.trimmed(fields.last { $0.name == name }?.value ?? ""))
     }
 
-    /// The same, exactly as it is.
+    /// Returns the last value of a field without trimming it.
     func exact(_ name: String) -> String { fields.last { $0.name == name }?.value ?? "" }
 
     static func read(_ call: HTTPCall) throws(APIError) -> [(name: String, value: String)] {
@@ -35,14 +35,14 @@ struct PostedForm: Sendable {
         return fields
     }
 
-    /// Refuses forms that a browser says another site has sent.
+    /// Rejects a form that the browser reports as coming from another site.
     static func checkOrigin(of call: HTTPCall) throws(APIError) {
         if let site = call.headers[.secFetchSite], site != "same-origin", site != "none" {
             throw foreign.with(detail: "Sec-Fetch-Site: expected same-origin, got \(site)")
         }
         guard let origin = call.headers[.origin] else { return }
         let host = origin.firstRange(of: "://").map { String(origin[$0.upperBound...]) } ?? origin
-        // A proxy in front says by the second which name it was asked for.
+        // Behind a proxy, `X-Forwarded-Host` has the host that the browser used.
         guard [call.authority, call.headers[.forwardedHost]].contains(host) else {
             throw foreign.with(detail: "Origin: expected \(call.authority), got \(host)")
         }
@@ -51,7 +51,7 @@ struct PostedForm: Sendable {
     private static let foreign = APIError(
         .forbidden, "Form rejected", detail: "The form was not submitted from the dashboard.")
 
-    /// A mark that nobody guesses.
+    /// Returns a new random CSRF token.
     static func newMark() -> String {
         String(UInt64.random(in: .min ... .max), radix: 36) + String(UInt64.random(in: .min ... .max), radix: 36)
     }

@@ -1,6 +1,7 @@
 import HTTPServer
 
-/// Who has signed in stays so until he signs out or closes the browser. The token is looked at with each page.
+/// Signs users in and out. The token stays in a cookie until sign-out or until the browser closes, and is verified on
+/// every request.
 enum SignIn {
     static func answer(to call: HTTPCall) throws(APIError) -> HTTPAnswer {
         try PostedForm.checkOrigin(of: call)
@@ -16,13 +17,13 @@ enum SignIn {
         return answer
     }
 
-    /// The page that was asked for when somebody had to sign in.
+    /// Returns the page that the user requested before being asked to sign in.
     static func page(before call: HTTPCall) -> String {
         let services = Link.Place.services.rawValue
         guard let referrer = call.headers[.referer], let scheme = referrer.firstRange(of: "://") else {
             return services
         }
-        // Without its host: nobody is led away from here.
+        // Drop the host to prevent an open redirect.
         let path = referrer[scheme.upperBound...].drop { $0 != "/" }
         let known = Link.Place.allCases.contains { place in
             path == place.rawValue || path.hasPrefix(place.rawValue + "?")

@@ -2,16 +2,16 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// One request for a page: who asks, for what, and what he may see.
+/// A request for a dashboard page, with its query and the user's permissions.
 struct Visit: Sendable {
     let call: HTTPCall
     let sight: Invocation.Sight
     private let own: Namespace
     private let query: [(name: String, value: String)]
-    /// What forms of the page have to repeat.
+    /// The CSRF token for the page's forms.
     let mark: String
     private let isNew: Bool
-    /// Whether there is a token to forget.
+    /// Whether the browser sent a token, so that the user can sign out.
     let isSignedIn: Bool
 
     init(_ invocation: Invocation, looksAtTokens: Bool) throws(APIError) {
@@ -28,32 +28,32 @@ struct Visit: Sendable {
         isSignedIn = looksAtTokens && Cookies.value(Cookies.token, in: call) != nil
     }
 
-    /// A value of the query without blanks around it; empty when there is none.
+    /// The value of a query parameter, trimmed; empty if it is missing.
     subscript(_ name: String) -> String {
         String(HeaderText.trimmed(query.last { $0.name == name }?.value ?? ""))
     }
 
-    /// The same, exactly as it is: names of services and ids may begin with blanks.
+    /// Returns a query parameter without trimming it. Service names and IDs may start with spaces.
     func exact(_ name: String) -> String { query.last { $0.name == name }?.value ?? "" }
 
-    /// The page of a long list, from 1.
+    /// The requested page number, starting at 1.
     var page: Int { Int(self["page"]).map { min(max($0, 1), 1_000_000) } ?? 1 }
 
-    /// Whose the things are that are asked for.
+    /// The namespace to show: the user's own, or the one that an operator selected.
     var namespace: Namespace { sight == .all && !exact("ns").isEmpty ? Namespace(exact("ns")) : own }
 
-    /// What links say of the namespace: nothing where there is one.
+    /// Returns the `ns` parameter for links; nil if the user sees only one namespace.
     func shown(_ namespace: Namespace) -> String? { sight == .all ? namespace.tenant : nil }
 
-    /// Registrations are their tenants'. The operators' token reads all of them, and writes none.
+    /// Whether the user may change instances. The operator token can read all namespaces but write none.
     var mayWrite: Bool { sight != .all }
 
-    /// Whether what concerns all tenants is shown.
+    /// Whether the user may see server-wide information.
     var seesServer: Bool { sight != .tenant }
 
     var theme: String? { Cookies.value(Cookies.theme, in: call).flatMap { ["light", "dark"].contains($0) ? $0 : nil } }
 
-    /// Gives the browser what it has to send back with forms.
+    /// Sets the CSRF cookie if the browser does not have it yet.
     func complete(_ answer: inout HTTPAnswer) {
         if isNew { answer.headers.append(.setCookie, Cookies.setting(Cookies.form, mark, for: call)) }
     }

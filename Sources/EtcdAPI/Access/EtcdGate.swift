@@ -1,26 +1,29 @@
 package import RegistryStore
 
-/// Who calls of the etcd doors act for. Asked before any key is looked at; without a gate everybody may do everything.
+/// Authenticates callers of the etcd API. It is consulted before any key is accessed. Without one, every caller has
+/// full access.
 package protocol EtcdGate: Sendable {
-    /// - Parameter token: as the client has sent it; nil: none. Called on event loops.
+    /// Authenticates a token. Called on event loops.
+    ///
+    /// - Parameter token: The token as the client sent it, or nil if there is none.
     func admit(token: String?) -> EtcdAdmission
 
-    /// Whether a caller is an operator without any token, by where the call is from.
+    /// Whether the origin of a call makes the caller an operator, without a token.
     ///
-    /// - Parameter field: gives a field of the call by its name in lower case.
+    /// - Parameter field: Returns the value of a header, given its lowercase name.
     func isOperator(peer: String, field: (_ name: String) -> String?) -> Bool
 
-    /// Checking a password takes long.
+    /// Authenticates a user. Asynchronous because checking a password is slow.
     func admit(user: String, password: String) async -> EtcdAdmission
 
-    /// A token that stands for a user and its password from now on, for v3's `Authenticate`.
+    /// Exchanges a user name and password for a session token, for the v3 `Authenticate` method.
     func openSession(user: String, password: String) async -> EtcdSession
 }
 
 package enum EtcdAdmission: Sendable {
     case admitted(EtcdRight)
     case refused
-    /// The tenant asks too often, or too many passwords wait to be checked.
+    /// The tenant is rate-limited, or too many password checks are queued.
     case busy
 }
 
@@ -31,17 +34,17 @@ package enum EtcdSession: Sendable {
 
 /// What a caller may do.
 package enum EtcdRight: Sendable, Hashable {
-    /// What concerns all tenants, and the keys of the default one.
+    /// Access to operations that affect all tenants, and to the default tenant's keys.
     case operators
-    /// Use a namespace's keys that begin so; without prefixes all of them.
+    /// Access to the keys of a namespace that start with one of `prefixes`, or to all its keys if `prefixes` is empty.
     case keys(Namespace, prefixes: [[UInt8]])
 }
 
-/// Who may call a method or ask for a page.
+/// The access level that a gRPC method or HTTP path requires. `nobody` means that no authentication is required.
 enum EtcdNeed {
     case nobody, tenant, operators
 
-    /// Of a gRPC method.
+    /// The access level of a gRPC method.
     init(service: Substring, method: Substring) {
         switch (service, method) {
         case ("grpc.health.v1.Health", _), ("etcdserverpb.Auth", "Authenticate"), ("etcdserverpb.Auth", "AuthStatus"):
@@ -52,7 +55,7 @@ enum EtcdNeed {
         }
     }
 
-    /// Of a path over HTTP/1.1. Those of the gateway are asked as the methods that they call.
+    /// The access level of an HTTP path. Gateway paths are checked later, as the gRPC methods that they call.
     init(path: [UInt8]) {
         func begins(_ text: String) -> Bool { path.starts(with: text.utf8) }
         if path.elementsEqual("/version".utf8) || path.elementsEqual("/health".utf8) || V3Gateway.serves(path) {

@@ -1,19 +1,19 @@
 import HTTPServer
 import RegistryStore
 
-/// What of the etcd port is asked over HTTP/1.1, behind a gate.
+/// Authorizes the plain HTTP requests on the etcd port.
 struct GuardedPages: Sendable {
     let gate: any EtcdGate
 
     enum Decision: Sendable {
-        /// It sees the keys of this tenant.
+        /// The request may proceed, and sees this tenant's keys.
         case admitted(Namespace)
         case refused(EtcdAnswer)
     }
 
-    /// What is decided by the head of a request.
+    /// Authorizes a request from its head, before the body is read.
     func decision(on head: HTTPCall) -> Answering<Decision> {
-        // What cannot be read is refused by who answers.
+        // The handler rejects a target that cannot be parsed.
         guard head.method.text != "OPTIONS", let path = RequestTarget(head.target)?.cleanPath else {
             return .now(.admitted(.default))
         }
@@ -54,7 +54,7 @@ struct GuardedPages: Sendable {
         }
     }
 
-    /// In the words of etcd 2.
+    /// The 401 response, with etcd 2's message.
     static let unauthorized = told(401, "Insufficient credentials")
 
     private static func told(_ status: Int, _ message: String) -> EtcdAnswer {

@@ -3,13 +3,14 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// The methods of v3 behind a gate: each asks who calls before it does anything.
+/// Wraps the v3 methods so that each one authorizes the caller before it runs.
 struct GuardedRoutes: Sendable {
     let gate: any EtcdGate
-    /// Of the port's own keys; nil when another store has them.
+    /// The context of the default tenant's keys, or nil if an external etcd cluster serves v3.
     let context: V3Context?
     let doors: TenantDoors
-    /// Where a cluster that answers v3 keeps the keys of other tenants: it shows everybody all that it has.
+    /// The key range in which an external etcd cluster stores other tenants' keys. The cluster does not hide it from
+    /// callers.
     var othersKeys: KeyRange?
 
     func guarding(_ open: GRPCRoutes) -> GRPCRoutes {
@@ -43,8 +44,8 @@ struct GuardedRoutes: Sendable {
         case .streaming:
             return .streaming { stream, call throws(GRPCStatus) in
                 let caller = try caller(of: call, need)
-                // Before anything begins, which would not hear that the call has ended. A lease is kept alive by who
-                // knows its number.
+                // Reject before the handler starts, because it would not be notified that the call has ended. Any
+                // caller that knows a lease ID may renew the lease.
                 guard caller.rights == nil || name == "Watch" || name == "LeaseKeepAlive" else {
                     throw .permissionDenied
                 }
@@ -56,11 +57,13 @@ struct GuardedRoutes: Sendable {
         }
     }
 
-    /// A call as who answers it gets it. Its credentials are for this node: a cluster knows none of them, and refuses
-    /// calls that have some even when it asks nobody.
+    /// Returns the call to pass to the method. Credentials are stripped for an external cluster: they are valid only on
+    /// this node, and etcd rejects calls with credentials even when its authentication is disabled.
     private func admitted(_ call: GRPCCall) -> GRPCCall { context == nil ? call.withoutCredentials : call }
 
-    /// - Parameter door: stays open until the answer is there.
+    /// Starts a unary call.
+    ///
+    /// - Parameter door: The tenant's handler, retained until the response is ready.
     private static func begin(
         _ method: GRPCMethod, _ request: ByteBuffer, _ call: GRPCCall, _ door: EtcdTenants.Use?
     ) throws(GRPCStatus) -> GRPCAnswer {
@@ -84,23 +87,24 @@ struct GuardedRoutes: Sendable {
     ) throws(GRPCStatus) -> any GRPCStreamHandler {
         switch method {
         case .streaming(let make): return try make(stream, call)
-        // It is refused where a cluster answers for this node.
+        // When an external cluster serves v3, a tenant's streaming methods are stubs that throw.
         case .immediate(let refuse): _ = try refuse(ByteBuffer(), call)
         case .immediateOrLater, .unary: break
         }
         throw .permissionDenied
     }
 
-    /// Who calls: whose keys, and which of them.
+    /// An authenticated caller: its tenant and the keys that it may access.
     private struct Caller {
-        /// Nil: the port's own.
+        /// The tenant's handler, or nil for the default tenant.
         var door: EtcdTenants.Use?
-        /// Nil: all keys.
+        /// The caller's key restrictions, or nil if it may access all keys.
         var rights: KeyRights?
 
-        /// The method over the caller's keys. What the door of a tenant does not have is not for tenants.
+        /// Returns the method that operates on the caller's keys. Throws if the tenant's handler does not have the
+        /// method.
         ///
-        /// - Parameter own: the port's.
+        /// - Parameter own: The default tenant's method.
         func method(_ path: String, _ own: GRPCMethod) throws(GRPCStatus) -> GRPCMethod {
             guard let door else { return own }
             guard let method = door.handler.routes.methods[path] else { throw .permissionDenied }
@@ -108,7 +112,7 @@ struct GuardedRoutes: Sendable {
         }
     }
 
-    /// Throws when it may not call at all.
+    /// Authenticates the caller. Throws if it does not have the required access level.
     private func caller(of call: GRPCCall, _ need: EtcdNeed) throws(GRPCStatus) -> Caller {
         guard call.metadata("x-regdns-namespace") == nil else { throw .namespaceUnsupported }
         if case .operators = need, gate.isOperator(peer: call.peerAddress, field: { call.metadata($0) }) {
@@ -134,7 +138,7 @@ struct GuardedRoutes: Sendable {
     private static func token(of call: GRPCCall) throws(GRPCStatus) -> String? {
         guard let field = call.metadata("token") ?? call.metadata("authorization") else { return nil }
         let start = field.lowercased()
-        // Where any token is the name of a namespace, a password would become one, which others may see.
+        // In trusted mode a token is a namespace name, so a password would become a name that others can see.
         if start.hasPrefix("basic ") { throw .invalidToken }
         return start.hasPrefix("bearer ") ? String(field.dropFirst("bearer ".count)) : field
     }
@@ -163,7 +167,7 @@ struct GuardedRoutes: Sendable {
             })
     }
 
-    /// Whoever answers, this node asks for users.
+    /// Marks authentication as enabled in an `AuthStatus` response, even if an external cluster reports otherwise.
     private static func enabled(_ answer: ByteBuffer) throws(GRPCStatus) -> ByteBuffer {
         var response: EtcdAuthStatusResponse = try Messages.read(answer)
         response.enabled = true
@@ -172,12 +176,13 @@ struct GuardedRoutes: Sendable {
 }
 
 extension GRPCCall {
-    /// Where the client is, without its port.
+    /// The client's address without the port.
     fileprivate var peerAddress: String { peer.lastIndex(of: ":").map { String(peer[..<$0]) } ?? peer }
 
     fileprivate var withoutCredentials: GRPCCall {
         var fields = metadata.filter { $0.name != "token" && $0.name != "authorization" }
-        // Eight digits at most; this server ends calls by itself, so that a longer one need not be told.
+        // `grpc-timeout` allows at most eight digits. This server enforces the timeout itself, so a longer one can be
+        // omitted.
         if let timeout, timeout < .milliseconds(100_000_000) {
             fields.append(("grpc-timeout", "\(max(1, Int(timeout / .milliseconds(1))))m"))
         }

@@ -3,16 +3,16 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// What a user with key prefixes may do: whatever a call reads or writes has to lie below one of them, and be nobody
-/// else's.
+/// Restricts a user to key prefixes. Every key that a call reads or writes must start with one of the prefixes and must
+/// not belong to another tenant.
 struct KeyRights: Sendable {
     let prefixes: [[UInt8]]
-    /// Keys of other tenants; nil where none are among those that are answered.
+    /// The range that holds other tenants' keys, or nil if the served keys include none.
     let othersKeys: KeyRange?
-    /// Knows which keys are bound to a lease; nil when another store does.
+    /// Used to look up the keys attached to a lease. Nil if an external cluster holds the leases.
     let context: V3Context?
 
-    /// Whether prefixes allow a key of v2's tree, which may be the directory that one of them stands for.
+    /// Whether `prefixes` allow a v2 path. The prefix `/a/` also allows the directory `/a` itself.
     static func admit(_ prefixes: [[UInt8]], path: ArraySlice<UInt8>) -> Bool {
         prefixes.contains { (path + [UInt8(ascii: "/")]).starts(with: $0) }
     }
@@ -21,7 +21,9 @@ struct KeyRights: Sendable {
         prefixes.contains { key.starts(with: $0) } && othersKeys?.contains(key) != true
     }
 
-    /// - Parameter end: as etcd has it: empty for the one key, a zero for all that follow.
+    /// Whether the whole range is allowed.
+    ///
+    /// - Parameter end: etcd's `range_end`: empty for a single key, a zero byte for all keys from `key` on.
     private func admits(_ key: some Sequence<UInt8>, _ end: some Sequence<UInt8>) -> Bool {
         let (key, end) = (Array(key), Array(end))
         if end.isEmpty { return admits(key) }
@@ -35,7 +37,7 @@ struct KeyRights: Sendable {
 
     // MARK: Calls
 
-    /// Throws for a call that is beyond the prefixes, or that cannot be told from one.
+    /// Throws `permissionDenied` unless the call is known to stay within the prefixes.
     func check(_ method: Substring, _ request: ByteBuffer) throws(GRPCStatus) {
         guard try admits(method, request) else { throw .permissionDenied }
     }
@@ -60,7 +62,7 @@ struct KeyRights: Sendable {
     func admits(_ request: EtcdWatchCreateRequest) -> Bool { admits(request.key, request.rangeEnd) }
 
     private func admits(_ request: EtcdTxnRequest, depth: Int) -> Bool {
-        // Deeper ones are refused by who answers them.
+        // The KV service rejects deeper nesting too.
         guard depth < 16 else { return false }
         return request.compare.allSatisfy { admits($0.key, $0.rangeEnd) }
             && (request.success + request.failure).allSatisfy { operation in
@@ -75,7 +77,7 @@ struct KeyRights: Sendable {
     }
 }
 
-/// A watch of a user with key prefixes.
+/// A watch stream that fails if the client watches keys outside its allowed prefixes.
 final class GuardedWatch: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
     private let stream: any GRPCServerStream

@@ -3,8 +3,8 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// Where a guarded port finds the doors of other tenants than the default one. They are made after its own, which they
-/// are like.
+/// A late-bound, weak reference to `EtcdTenants`, which is created from the default tenant's handler and therefore
+/// after it.
 final class TenantDoors: Sendable {
     private struct Place {
         weak var tenants: EtcdTenants?
@@ -17,7 +17,8 @@ final class TenantDoors: Sendable {
         set { place.withLock { $0.tenants = newValue } }
     }
 
-    /// A tenant's door, for as long as somebody has it; nil: the default one's, which is the port's own.
+    /// Returns a tenant's handler, which is not evicted while the result is retained. Returns nil for the default
+    /// tenant.
     func door(of namespace: Namespace) throws(GRPCStatus) -> EtcdTenants.Use? {
         guard !namespace.isOfSameTenant(as: .default) else { return nil }
         guard let tenants else { throw .permissionDenied }
@@ -25,7 +26,7 @@ final class TenantDoors: Sendable {
     }
 }
 
-/// A stream that keeps the door open which it goes through.
+/// A stream handler that keeps its tenant's handler from being evicted.
 final class TenantStream: GRPCStreamHandler {
     private let inner: any GRPCStreamHandler
     private let use: EtcdTenants.Use

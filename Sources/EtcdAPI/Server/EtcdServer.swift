@@ -5,9 +5,9 @@ package import NIOCore
 import NIOPosix
 import ServiceLifecycle
 
-/// The etcd port: the handler over HTTP/1.1, and gRPC calls over HTTP/2.
+/// The server for the etcd port: the HTTP handler over HTTP/1.1, and gRPC over HTTP/2.
 ///
-/// `bind` opens the sockets, `run` answers until it is cancelled or told to go down.
+/// `bind` opens the sockets. `run` serves until it is cancelled or gracefully shut down.
 package final class EtcdServer: Service {
     private let listener: HTTPListener
     private let handler: EtcdHTTPHandler
@@ -23,10 +23,10 @@ package final class EtcdServer: Service {
         self.eventLoopGroup = eventLoopGroup
     }
 
-    /// Opens the sockets; connections wait in them until `run`.
+    /// Opens the sockets. Connections wait in the backlog until `run` is called.
     ///
-    /// - Parameter routes: the gRPC calls; without any, each is answered `Unimplemented`.
-    /// - Throws: when an address cannot be had; none is listened on then.
+    /// - Parameter routes: The gRPC methods. If empty, every call fails with `Unimplemented`.
+    /// - Throws: If any address cannot be bound, in which case no socket stays open.
     package static func bind(
         configuration: EtcdServerConfiguration, handler: EtcdHTTPHandler, routes: GRPCRoutes = GRPCRoutes(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
@@ -45,13 +45,13 @@ package final class EtcdServer: Service {
     /// The addresses listened on, with the real ports.
     package var addresses: [ListenAddress] { listener.addresses }
 
-    /// Their sockets, in the same order.
+    /// The listening sockets, in the order of `addresses`.
     package var sockets: [any Channel] { listener.sockets }
 
-    /// Where requests are answered.
+    /// The event loops that handle requests.
     package var eventLoops: [any EventLoop] { Array(eventLoopGroup.makeIterator()) }
 
-    /// What the door has done so far.
+    /// A snapshot of the handler, listener and gRPC counters.
     package var counters: EtcdCounters {
         var counters = handler.counters
         counters.take(listener.counters.snapshot)
@@ -61,6 +61,7 @@ package final class EtcdServer: Service {
 
     package func run() async throws { try await listener.run() }
 
-    /// Closes sockets and connections without waiting for answers; for a server that is not run, or no longer.
+    /// Closes the sockets and connections without waiting for pending responses. Use it for a server that is not
+    /// running.
     package func close() async { await listener.close() }
 }

@@ -1,16 +1,16 @@
 package import GRPC
 package import HTTPServer
 
-/// Where the etcd port listens and what its connections may cost.
+/// The addresses and resource limits of the etcd port.
 package struct EtcdServerConfiguration: Sendable {
     package var addresses: [ListenAddress]
-    /// Of connections that speak HTTP/1.1. Their `heldBytes` are shared by both kinds.
+    /// The limits for HTTP/1.1 connections. The `heldBytes` budget is shared with HTTP/2 connections.
     package var limits: HTTPLimits
-    /// Has all connections speak TLS; nil: none does.
+    /// The TLS configuration for all connections, or nil for plaintext.
     package var tls: TLSFront?
     /// The Origin and Host checks. They do not apply to gRPC calls.
     package var browserGuard = BrowserGuard()
-    /// Bounds of connections that speak HTTP/2.
+    /// The limits for HTTP/2 connections.
     package var grpc = GRPCServerConfiguration()
 
     package init(addresses: [ListenAddress]) {

@@ -1,28 +1,28 @@
 import Basics
 
-/// The names and values of a query or of an urlencoded form, read by the rules of Go's `net/url` and `net/http`.
+/// The parameters of a query string or URL-encoded form, parsed by the rules of Go's `net/url` and `net/http`.
 ///
-/// Bytes are kept as they were sent once `+` and `%XX` are taken back; nothing is decoded as text.
+/// Names and values are raw bytes after `+` and `%XX` are decoded. They are not validated as text.
 struct FormValues {
     private var fields: [(name: [UInt8], value: [UInt8])] = []
 
-    /// The values of a request: those of the form come before those of the query.
+    /// Parses a request's parameters. Form values take precedence over query values.
     ///
     /// - Parameters:
-    ///   - form: the body when it is an urlencoded form, else nothing.
-    ///   - query: the query as sent, without its `?`.
+    ///   - form: The body if it is a URL-encoded form, otherwise empty.
+    ///   - query: The raw query string, without the `?`.
     init(form: ArraySlice<UInt8>, query: ArraySlice<UInt8>) throws(V2Error) {
         if let failure = append(form) ?? append(query) {
             throw V2Error(.invalidForm, cause: failure)
         }
     }
 
-    /// The first value of a name; nil when the name does not occur.
+    /// Returns the first value of a parameter, or nil if it is absent.
     subscript(name: String) -> [UInt8]? {
         fields.first { $0.name.elementsEqual(name.utf8) }?.value
     }
 
-    /// Adds the fields of one text and returns what was wrong with it, in Go's words.
+    /// Appends the fields of `text`. Returns Go's error message if it is malformed.
     private mutating func append(_ text: ArraySlice<UInt8>) -> String? {
         var failure: String?
         for field in text.split(separator: UInt8(ascii: "&")) {
@@ -50,9 +50,9 @@ struct FormValues {
         return failure
     }
 
-    /// Whether a body of this content type is read as a form: nil for one that is some other type, else the error.
+    /// Whether a body with this content type is a URL-encoded form. Throws Go's error for a malformed media type.
     ///
-    /// - Parameter contentType: the field's value; empty when there is none.
+    /// - Parameter contentType: The `Content-Type` header, or an empty string if there is none.
     static func isForm(contentType: String) throws(V2Error) -> Bool {
         let type = contentType.split(separator: ";", maxSplits: 1, omittingEmptySubsequences: false).first ?? ""
         let trimmed = type.utf8.drop { $0 == 0x20 || $0 == 0x09 }.reversed().drop { $0 == 0x20 || $0 == 0x09 }
@@ -76,15 +76,15 @@ struct FormValues {
             .elementsEqual("application/x-www-form-urlencoded".utf8)
     }
 
-    /// RFC 2045 §5.1 tokens.
+    /// Whether `byte` is allowed in a token (RFC 2045 §5.1).
     private static func isTokenByte(_ byte: UInt8) -> Bool {
         byte > 0x20 && byte < 0x7F && !"()<>@,;:\\\"/[]?=".utf8.contains(byte)
     }
 }
 
-/// Percent-encoding as Go's `net/url` takes it back and puts it on.
+/// Percent-encoding and decoding that match Go's `net/url`.
 enum PercentEncoding {
-    /// A `%` that two hexadecimal digits do not follow.
+    /// A `%` that is not followed by two hexadecimal digits.
     struct EscapeError: Error, CustomStringConvertible {
         /// The `%` and up to two bytes after it.
         let text: [UInt8]
@@ -108,7 +108,7 @@ enum PercentEncoding {
         }
     }
 
-    /// A path as Go's `url.URL` writes it.
+    /// Encodes a path as Go's `url.URL` does.
     static func encodePath(_ path: [UInt8]) -> String {
         let text = PercentText.encode(path) { PercentText.isUnreserved($0) || "$&+,/:;=@".utf8.contains($0) }
         return String(decoding: text, as: UTF8.self)

@@ -1,13 +1,12 @@
 import Basics
 
-/// Builds JSON bytes exactly as Go's `encoding/json` writes them, which is what etcd's clients have always been sent.
+/// Writes JSON byte for byte like Go's `encoding/json`, which is what etcd clients receive from etcd.
 ///
-/// Strings may hold any bytes: what is not UTF-8 becomes `\ufffd`, byte by byte; `<`, `>`, `&`, U+2028 and U+2029 are
-/// written as escapes.
+/// Strings may contain any bytes. Each byte of invalid UTF-8 becomes `\ufffd`. `<`, `>`, `&`, U+2028 and U+2029 are
+/// escaped.
 struct GoJSON {
     private(set) var bytes: [UInt8]
 
-    /// - Parameter capacity: bytes to reserve.
     init(capacity: Int = 256) {
         bytes = []
         bytes.reserveCapacity(capacity)
@@ -15,14 +14,14 @@ struct GoJSON {
 
     mutating func reserve(_ capacity: Int) { bytes.reserveCapacity(capacity) }
 
-    /// Punctuation and member names of this module, taken as they are.
+    /// Appends `text` without escaping. Use it only for punctuation and known field names.
     mutating func raw(_ text: String) { bytes.append(contentsOf: text.utf8) }
 
     mutating func number(_ value: Int64) { bytes.append(contentsOf: String(value).utf8) }
 
     mutating func string(_ text: String) { string(Array(text.utf8)) }
 
-    /// A JSON string of these bytes, quotes included.
+    /// Appends the bytes as a quoted JSON string.
     mutating func string(_ text: [UInt8]) {
         bytes.append(UInt8(ascii: "\""))
         var index = 0
@@ -65,11 +64,11 @@ struct GoJSON {
     }
 }
 
-/// Which bytes are one well-formed UTF-8 sequence (Unicode 15 table 3-7), as Go's decoder sees it.
+/// Validates UTF-8 sequences (Unicode 15, table 3-7) as Go's decoder does.
 enum UTF8Sequence {
-    /// Bytes of the sequence that starts at `index`; 0 when what stands there is not well-formed.
+    /// Returns the length of the sequence that starts at `index`, or 0 if it is malformed.
     ///
-    /// - Parameter index: within `text`.
+    /// - Parameter index: A valid index of `text`.
     static func length(in text: [UInt8], at index: Int) -> Int {
         let lead = text[index]
         let count: Int

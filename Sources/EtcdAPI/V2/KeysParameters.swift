@@ -1,26 +1,27 @@
-/// The parameters of a `/v2/keys` request, checked in etcd's order, so that the first wrong one is the one named.
+/// The parameters of a `/v2/keys` request. They are validated in etcd's order, so that the error names the same
+/// parameter as etcd's would.
 struct KeysParameters {
     var value: [UInt8] = []
-    /// Seconds; nil when absent or empty.
+    /// The TTL in seconds, or nil if the parameter is absent or empty.
     var ttl: Int64?
     var directory = false
     var recursive = false
     var wait = false
-    /// 0 when not asked for.
+    /// 0 if absent.
     var waitIndex: UInt64 = 0
     var stream = false
     var refresh = false
     var previousExists: Bool?
-    /// Empty when not asked for: etcd refuses an empty value to compare with.
+    /// Empty if absent. This is unambiguous because etcd rejects an empty `prevValue`.
     var previousValue: [UInt8] = []
-    /// 0 when not asked for.
+    /// 0 if absent.
     var previousIndex: UInt64 = 0
     var noValueOnSuccess = false
 
-    /// Whether the write asks for a comparison of its key's value or index.
+    /// Whether the write is conditional on the key's value or index.
     var compares: Bool { previousIndex > 0 || !previousValue.isEmpty }
 
-    /// The longest ttl in seconds, that of etcd's leases; etcd's v2 counts nanoseconds and overflows just above it.
+    /// The maximum TTL in seconds, the same as for etcd leases. etcd v2 counts nanoseconds and overflows just above it.
     static let ttlMax: UInt64 = 9_000_000_000
 
     init(method: String, form: FormValues) throws(V2Error) {
@@ -31,7 +32,7 @@ struct KeysParameters {
         _ = try Self.word("sorted", in: form)
         wait = try Self.word("wait", in: form)
         directory = try Self.word("dir", in: form)
-        // Reads are this node's own state in any case.
+        // Reads always use this node's local state.
         _ = try Self.word("quorum", in: form)
         stream = try Self.word("stream", in: form)
         if wait && method != "GET" {
@@ -62,16 +63,16 @@ struct KeysParameters {
         }
     }
 
-    /// An unsigned decimal number; 0 when the name does not occur.
+    /// Parses an unsigned decimal parameter. Returns 0 if it is absent.
     private static func number(_ name: String, in form: FormValues, or code: V2Error.Code) throws(V2Error) -> UInt64 {
         guard let text = form[name] else { return 0 }
-        // Swift's integer parser takes a sign, Go's unsigned one does not.
+        // Swift's integer parser accepts a sign, but Go's unsigned parser does not.
         guard text.allSatisfy({ $0 >= 0x30 && $0 <= 0x39 }), let number = UInt64(String(decoding: text, as: UTF8.self))
         else { throw V2Error(code, cause: "invalid value for \"\(name)\"") }
         return number
     }
 
-    /// One of Go's words for true and false; false when the name does not occur.
+    /// Parses a Boolean parameter like Go's `strconv.ParseBool`. Returns false if it is absent.
     private static func word(_ name: String, in form: FormValues, quoted: Bool = true) throws(V2Error) -> Bool {
         guard let text = form[name] else { return false }
         switch String(decoding: text, as: UTF8.self) {

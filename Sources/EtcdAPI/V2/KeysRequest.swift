@@ -4,20 +4,21 @@ import RegistryStore
 /// One request to `/v2/keys`.
 struct KeysRequest {
     var keyspace: Keyspace
-    /// What may be compared here.
+    /// The conditional writes that this node may evaluate.
     let comparisons: ComparisonRule
     let metrics: EtcdMetrics
     let method: String
     /// The key as a clean path; empty for the root.
     let key: [UInt8]
     let query: ArraySlice<UInt8>
-    /// The field's value; empty when there is none.
+    /// The `Content-Type` header, or an empty string if there is none.
     let contentType: String
     let body: [UInt8]
 
     private static let methods = ["HEAD", "GET", "PUT", "POST", "DELETE"]
 
-    /// Answers at once, but for writes that go to a cluster.
+    /// Handles the request. The response is deferred for large results and for writes that wait for the disk or an
+    /// external cluster.
     func answer() -> EtcdAnswering {
         guard Self.methods.contains(method) else { return .now(.methodNotAllowed(Self.methods.joined(separator: ","))) }
         do throws(V2Error) {
@@ -103,7 +104,7 @@ struct KeysRequest {
         return EtcdAnswer(status: error.httpStatus, contentType: .json, fields: fields, body: error.json)
     }
 
-    /// The answer to a write, once what it wrote is kept.
+    /// Runs a write and responds once it is durable.
     private func keptAnswer(_ write: @escaping @Sendable () -> EtcdAnswer) -> EtcdAnswering {
         guard let durability = keyspace.durability else { return .now(write()) }
         let outcome = durability.run(write) { $0.status >= 400 }
@@ -117,7 +118,7 @@ struct KeysRequest {
         }
     }
 
-    /// The same for a write that takes long: made away from the event loop.
+    /// Like `keptAnswer`, but runs a slow write off the event loop.
     private func longAnswer(_ write: @escaping @Sendable () -> EtcdAnswer) -> EtcdAnswering {
         .later {
             let answer = await keyspace.longAnswers.make(write)
@@ -130,7 +131,8 @@ struct KeysRequest {
         }
     }
 
-    /// The head goes out at once: its index says from where on the client misses nothing.
+    /// Starts a watch. The response head is sent immediately, and its index is the point after which the client misses
+    /// no event.
     private func wait(_ parameters: KeysParameters) throws(V2Error) -> EtcdAnswer {
         let (events, index) = try keyspace.watch(
             key, recursive: parameters.recursive, stream: parameters.stream, since: parameters.waitIndex)
@@ -139,7 +141,7 @@ struct KeysRequest {
         return answer
     }
 
-    /// The form counts for `PUT` and `POST` alone; a body of another type is as good as none.
+    /// Parses the parameters. The body is used only for `PUT` and `POST`, and only if it is a URL-encoded form.
     private func form() throws(V2Error) -> FormValues {
         var form: ArraySlice<UInt8> = []
         if method == "PUT" || method == "POST", try FormValues.isForm(contentType: contentType) { form = body[...] }
@@ -161,7 +163,7 @@ struct KeysRequest {
         }
     }
 
-    /// What is to be written; nil for a read.
+    /// Returns the write to perform, or nil for a read.
     private func operation(_ action: KeyspaceEvent.Action, _ parameters: KeysParameters) -> KeyspaceOperation? {
         let write = KeyspaceWrite(
             value: parameters.value, ttl: parameters.ttl, refresh: parameters.refresh, directory: parameters.directory)
@@ -186,7 +188,7 @@ struct KeysRequest {
 }
 
 extension KeyspaceEvent.Action {
-    /// Whether `noValueOnSuccess` leaves the nodes out of the answer.
+    /// Whether `noValueOnSuccess` applies to this action and omits the nodes from the response.
     fileprivate var writesValue: Bool {
         switch self {
         case .set, .create, .update, .compareAndSwap: true

@@ -1,9 +1,9 @@
 import RegistryStore
 
 extension KeyspaceEvent {
-    /// The event as etcd writes it: fields in its order, empty ones left out, a line end at the end.
+    /// Encodes the event as etcd does: the same field order, empty fields omitted, and a trailing newline.
     ///
-    /// - Parameter withNodes: false for a write that asked for no value on success.
+    /// - Parameter withNodes: False for a write with `noValueOnSuccess`.
     func json(withNodes: Bool = true) -> [UInt8] { encoded(withNodes: withNodes, limit: .max) }
 
     /// Like `json(withNodes:)`, but stops writing and returns nil once the output exceeds `limit` bytes.
@@ -21,7 +21,7 @@ extension KeyspaceEvent {
             json.node(node, limit: limit)
             if let previous {
                 json.raw(",\"prevNode\":")
-                // A cluster can say that the time is over before this node's clock does.
+                // An external cluster can expire a key before this node's clock reaches the deadline.
                 json.node(previous, isOver: action == .expire, limit: limit)
             }
         }

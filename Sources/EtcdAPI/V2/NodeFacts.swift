@@ -1,10 +1,10 @@
 import HTTPServer
 import RegistryStore
 
-/// `/v2/machines`, `/v2/members`, `/v2/stats` and `/v2/auth`: this node as a cluster of its own.
+/// Serves `/v2/machines`, `/v2/members`, `/v2/stats` and `/v2/auth`, presenting this node as a single-member cluster.
 ///
-/// Members are one: this node. A client that were told of a peer would carry over indices that mean nothing there.
-/// Membership is gossip's and users are the configuration's, so that all changes are refused.
+/// Peers are not listed, because a client that switched to one would send indices that are meaningless there. All
+/// changes are rejected: gossip manages membership, and users come from the configuration.
 struct NodeFacts: Sendable {
     let keyspace: Keyspace
     let urls: ClientURLs
@@ -18,7 +18,7 @@ struct NodeFacts: Sendable {
         memberID = String(Keyspace.identifier(of: "member " + keyspace.registry.node), radix: 16)
     }
 
-    /// The answer for a clean path; nil when it is none of these routes.
+    /// Returns the response for a clean path, or nil if it is not one of these routes.
     func answer(_ path: String, method: String, arrival: EtcdAddress?, counts: EtcdCounters) -> EtcdAnswer? {
         switch path {
         case "/v2/machines":
@@ -103,7 +103,7 @@ struct NodeFacts: Sendable {
         return "{" + members.joined(separator: ",") + "}"
     }
 
-    /// As Go writes durations: `1h2m3.5s`.
+    /// Formats a duration as Go does, for example `1h2m3.5s`.
     static func goDuration(_ milliseconds: Int64) -> String {
         let (seconds, rest) = max(0, milliseconds).quotientAndRemainder(dividingBy: 1000)
         let (minutes, hours) = (seconds / 60 % 60, seconds / 3600)
@@ -118,7 +118,7 @@ struct NodeFacts: Sendable {
 
     // MARK: Users
 
-    /// The role that is always there.
+    /// The built-in root role.
     private static let rootRole =
         "{\"role\":\"root\",\"permissions\":{\"kv\":{\"read\":[\"/*\"],\"write\":[\"/*\"]}}}"
 
@@ -151,7 +151,7 @@ struct NodeFacts: Sendable {
 }
 
 extension EtcdAnswer {
-    /// Users and roles are those of the configuration.
+    /// The response to an attempt to change users or roles, which come from the configuration.
     fileprivate static func authRefused(_ keyspace: Keyspace) -> EtcdAnswer {
         let error = V2Error(.unauthorized, cause: "regdns: users are configured with --users-file", index: 0)
         return EtcdAnswer(

@@ -1,13 +1,12 @@
-/// The path and the query of a request target, as Go's server and mux see them.
+/// The path and query of a request target, parsed as by Go's HTTP server and mux.
 struct RequestTarget {
-    /// The path with its percent-encoding taken back; always starts with `/`.
+    /// The percent-decoded path. Always starts with `/`.
     let path: [UInt8]
     /// The query as sent, without its `?`.
     let query: ArraySlice<UInt8>
 
-    /// - Parameter target: the origin form (`/path?query`) or the absolute form (`http://host/path?query`) of RFC 9112
-    ///   §3.2.
-    /// - Returns: nil when it is neither, or when the path's percent-encoding is broken.
+    /// Parses a target in origin form (`/path?query`) or absolute form (`http://host/path?query`), per RFC 9112 §3.2.
+    /// Returns nil for other forms, or if the path's percent-encoding is invalid.
     init?(_ target: String) {
         var bytes = Array(target.utf8)[...]
         if bytes.first != UInt8(ascii: "/") {
@@ -28,7 +27,8 @@ struct RequestTarget {
         return nil
     }
 
-    /// The path without empty, `.` and `..` segments; a final `/` stays. etcd's mux sends who asks otherwise here.
+    /// The path without empty, `.` and `..` segments, keeping a trailing `/`. etcd's mux redirects other paths to this
+    /// one.
     var cleanPath: [UInt8] {
         let slash = UInt8(ascii: "/")
         var segments: [ArraySlice<UInt8>] = []

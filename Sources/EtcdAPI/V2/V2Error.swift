@@ -1,6 +1,6 @@
-/// An answer of the v2 API that is an error: code, message, cause and index, as etcd's `v2error` has them.
+/// A v2 API error response, with the same fields as etcd's `v2error`.
 struct V2Error: Error, Equatable {
-    /// The codes of etcd 3.4 that this door uses, and from 600 on regdns's own, for what etcd has no words for.
+    /// The etcd 3.4 error codes that this API uses. Codes from 600 on are specific to regdns.
     enum Code: Int {
         case keyNotFound = 100
         case compareFailed = 101
@@ -21,18 +21,18 @@ struct V2Error: Error, Equatable {
         case historyCleared = 401
         /// regdns: the request, or the response to it, exceeds a size limit.
         case tooLarge = 602
-        /// regdns: the server is as busy as it may be; the same request may do later.
+        /// regdns: the server is overloaded. A retry may succeed.
         case overloaded = 603
-        /// regdns: the registry holds as much as it may.
+        /// regdns: the registry is at capacity.
         case storeFull = 604
-        /// regdns: the disk does not take what is to be kept.
+        /// regdns: the write could not be persisted to disk.
         case notKept = 605
     }
 
     let code: Code
-    /// What it is about: a key, a parameter, two values that differ; left out of the answer when empty.
+    /// The subject of the error, such as a key, a parameter or a failed comparison. Omitted from the response if empty.
     let cause: [UInt8]
-    /// The index of the store; 0 for errors of parameters.
+    /// The store's index, or 0 for parameter errors.
     var index: Int64
 
     init(_ code: Code, cause: [UInt8], index: Int64 = 0) {
@@ -79,7 +79,7 @@ struct V2Error: Error, Equatable {
         }
     }
 
-    /// The HTTP status that etcd gives the code.
+    /// The HTTP status that etcd uses for the code.
     var httpStatus: Int {
         switch code {
         case .keyNotFound: 404
@@ -96,7 +96,7 @@ struct V2Error: Error, Equatable {
         }
     }
 
-    /// The JSON body with etcd's final line end.
+    /// The JSON body, with a trailing newline as in etcd.
     var json: [UInt8] {
         var json = GoJSON()
         json.raw("{\"errorCode\":")

@@ -1,7 +1,7 @@
 import EtcdMessages
 import RegistryStore
 
-/// One comparison of a transaction. Revisions of other nodes are simply other numbers: never equal to ours.
+/// Evaluates one comparison of a transaction. Another node's revision is just a number that never equals a local one.
 struct CompareRule: Sendable {
     private let compare: EtcdCompare
 
@@ -15,7 +15,8 @@ struct CompareRule: Sendable {
         }
     }
 
-    /// An absent key has version, revisions and lease 0, and no value: no comparison of it holds.
+    /// Whether the comparison holds for an absent key. Its version, revisions and lease are 0, and every value
+    /// comparison fails.
     private var holdsForAbsent: Bool { compare.target != .value && holds(0, number) }
 
     private func holds(_ entry: Entry, _ context: V3Context) -> Bool {
@@ -33,7 +34,7 @@ struct CompareRule: Sendable {
         }
     }
 
-    /// The number compared with: that of the target, 0 when another or none is given.
+    /// The number to compare with, or 0 if the request does not set the field that matches its target.
     var number: Int64 {
         switch (compare.target, compare.targetUnion) {
         case (.version, .version(let number)?), (.create, .createRevision(let number)?),

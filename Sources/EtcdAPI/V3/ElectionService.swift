@@ -2,15 +2,15 @@ import EtcdMessages
 import FoundationEssentials
 import GRPC
 
-/// etcd's service `Election` (etcdserver/api/v3election): the first in a queue leads, and the value of its key is what
-/// it proclaims. `Observe` is `ObserveStream`.
+/// etcd's `Election` service (etcdserver/api/v3election). The first key in the queue is the leader, and its value is
+/// the proclaimed value. `ObserveStream` implements `Observe`.
 struct ElectionService: Sendable {
     let queue: KeyQueue
     private var kv: KVService { queue.kv }
 
     init(queue: KeyQueue) { self.queue = queue }
 
-    /// Waits until the client's lease leads.
+    /// Waits until the client's lease becomes the leader.
     func campaign(_ request: EtcdCampaignRequest) async throws(GRPCStatus) -> EtcdCampaignResponse {
         let place = try queue.enter(request.name, lease: request.lease, value: request.value)
         var leader = EtcdLeaderKey()
@@ -61,7 +61,7 @@ struct ElectionService: Sendable {
         return response
     }
 
-    /// Gives up leading, or waiting for it. Who does neither is answered alike.
+    /// Gives up leadership or candidacy. Also succeeds if the caller has neither.
     func resign(_ request: EtcdProclaimRequest) async throws(GRPCStatus) -> EtcdHeaderResponse {
         guard request.hasLeader else { throw .noLeaderGiven }
         var delete = EtcdDeleteRangeRequest()

@@ -4,10 +4,10 @@ import NIOCore
 import RegistryStore
 import SwiftProtobuf
 
-/// etcd's v3 services over the registry: what the gRPC server and the JSON gateway of the etcd port answer by.
+/// etcd's v3 services on top of the registry, used by both the gRPC server and the JSON gateway.
 ///
-/// The services are plain values with one synchronous function for each method; `routes` mounts them on gRPC. Calls
-/// are answered on the connection's event loop. Watches are served by one `WatchHub` for each event loop.
+/// The services are plain values with one function per method, and `routes` exposes them as gRPC methods. Calls run on
+/// the connection's event loop. Each event loop has one `WatchHub` for its watches.
 package struct EtcdV3: Sendable {
     let context: V3Context
     let kv: KVService
@@ -18,9 +18,9 @@ package struct EtcdV3: Sendable {
     let election: ElectionService
 
     /// - Parameters:
-    ///   - keyspace: the keys to serve, those that the v2 API serves too.
-    ///   - advertised: URLs that clients are told to call; without any they follow from where they have called.
-    ///   - etcdAddresses: where the etcd port listens, for the list of members; may be empty.
+    ///   - keyspace: The keys to serve, shared with the v2 API.
+    ///   - advertised: The client URLs to advertise. If empty, they are derived from the connection.
+    ///   - etcdAddresses: The etcd port's addresses, for the member list. May be empty.
     package init(
         keyspace: Keyspace, configuration: EtcdV3Configuration = .init(), advertised: [String] = [],
         etcdAddresses: @escaping @Sendable () -> [EtcdAddress] = { [] }
@@ -41,10 +41,10 @@ package struct EtcdV3: Sendable {
         election = ElectionService(queue: queue)
     }
 
-    /// What the services have done so far.
+    /// A snapshot of the services' counters.
     package var counters: EtcdV3Counters { context.metrics.snapshot }
 
-    /// All methods, those that are refused included.
+    /// All gRPC methods, including those that always fail.
     package var routes: GRPCRoutes {
         var routes = GRPCRoutes()
         let (kv, lease, watch, context) = (kv, lease, watch, context)
@@ -76,7 +76,7 @@ package struct EtcdV3: Sendable {
         return routes
     }
 
-    /// The same methods, each refused alike.
+    /// Returns the same methods as `routes`, all failing with `status`.
     func routes(refusedWith status: GRPCStatus) -> GRPCRoutes {
         var refused = GRPCRoutes()
         for path in routes.methods.keys {
@@ -115,7 +115,7 @@ package struct EtcdV3: Sendable {
         }
     }
 
-    /// What one node can answer alone, and several cannot agree on.
+    /// Adds the lock, election and hash methods, which work only on a single node and are rejected in a gossip cluster.
     private func addLone(to routes: inout GRPCRoutes) {
         guard !context.configuration.hasSeveralMembers else {
             return refuse(NodeServices.refusedAmongSeveral, in: &routes)
@@ -141,14 +141,14 @@ package struct EtcdV3: Sendable {
 }
 
 extension GRPCMethod {
-    /// A method over messages.
+    /// Wraps a synchronous function of protobuf messages.
     fileprivate static func plain<Request: Message, Response: Message>(
         _ body: @escaping @Sendable (Request) throws(GRPCStatus) -> Response
     ) -> GRPCMethod {
         .immediate { buffer, _ throws(GRPCStatus) in try Messages.write(try body(try Messages.read(buffer))) }
     }
 
-    /// One that has to wait.
+    /// Wraps an asynchronous function of protobuf messages.
     fileprivate static func waiting<Request: Message, Response: Message>(
         _ body: @escaping @Sendable (Request) async throws(GRPCStatus) -> Response
     ) -> GRPCMethod {
@@ -157,7 +157,8 @@ extension GRPCMethod {
         }
     }
 
-    /// One of a service that is itself a client of etcd's: it hands on what etcd refuses without the code.
+    /// Wraps a method of the Lock or Election service. In etcd these services are clients of the KV service and report
+    /// its errors with the code `Unknown`.
     fileprivate static func relayed<Request: Message, Response: Message>(
         _ body: @escaping @Sendable (Request) async throws(GRPCStatus) -> Response
     ) -> GRPCMethod {
@@ -171,9 +172,9 @@ extension GRPCMethod {
     }
 }
 
-/// Messages from and to bytes.
+/// Encodes and decodes protobuf messages.
 enum Messages {
-    /// Throws what Go's gRPC answers to bytes that are no such message.
+    /// Decodes a message. Throws the same status as grpc-go for malformed bytes.
     static func read<Content: Message>(_ buffer: ByteBuffer) throws(GRPCStatus) -> Content {
         do {
             return try Content(serializedBytes: Array(buffer.readableBytesView))

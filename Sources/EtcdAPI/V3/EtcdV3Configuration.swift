@@ -1,20 +1,20 @@
-/// What of etcd's v3 services an operator or the cluster decides.
+/// The configuration of the v3 services.
 package struct EtcdV3Configuration: Sendable {
-    /// Whether this node gossips, also while no other member is there: what it gave out alone, the next one would give
-    /// out again. Locks and elections, which only one truth could keep, are refused then.
+    /// Whether this node gossips, even if it has no peers yet. If so, locks and elections are rejected, because a node
+    /// that joins later could grant the same lock again.
     package var hasSeveralMembers = false
     /// Whether a gossiping node evaluates conditions on all keys against its own state (`--etcd-compare local`).
     package var comparesLocally = false
-    /// The shortest lease, in seconds; shorter ones are lengthened to it. etcd's: one and a half election timeouts.
+    /// The minimum lease TTL in seconds. Shorter TTLs are raised to it. The default is etcd's: 1.5 election timeouts.
     package var leaseSecondsMin: Int64 = 2
-    /// Watches over all streams; more are answered with `canceled`.
+    /// The maximum number of watches across all streams. Further watches get a `canceled` response.
     package var watchersMax = 131_072
-    /// Watches of one stream; more are answered with `canceled`.
+    /// The maximum number of watches per stream. Further watches get a `canceled` response.
     package var watchersPerStreamMax = 16_384
-    /// Answers to the client's requests that wait in one stream because the client does not read; with more the stream
-    /// ends with `RESOURCE_EXHAUSTED`.
+    /// The maximum number of responses queued on a stream whose client is not reading. Exceeding it ends the stream
+    /// with `RESOURCE_EXHAUSTED`.
     package var unreadAnswersMax = 4096
-    /// After how long without an event a watch that asked for it is told the revision.
+    /// The idle time after which a watch with `progress_notify` is sent the current revision.
     package var progressInterval: Duration = .seconds(600)
 
     package init() {}

@@ -1,7 +1,7 @@
 import GRPC
 import RegistryStore
 
-/// The errors of etcd's v3 services, in the words of etcd 3.4 (etcdserver/api/v3rpc/rpctypes/error.go).
+/// The v3 errors, with the messages of etcd 3.4 (etcdserver/api/v3rpc/rpctypes/error.go).
 extension GRPCStatus {
     static let emptyKey = GRPCStatus(.invalidArgument, "etcdserver: key is not provided")
     static let keyNotFound = GRPCStatus(.invalidArgument, "etcdserver: key not found")
@@ -29,7 +29,7 @@ extension GRPCStatus {
     static let locksRefused = GRPCStatus(.failedPrecondition, ComparisonRule.lockRefusal)
     static let comparisonRefused = GRPCStatus(.failedPrecondition, ComparisonRule.refusal)
 
-    /// What a refusal of the store is to a v3 client.
+    /// Converts a store error to a v3 status.
     init(_ error: RegistryError) {
         switch error {
         case .notFound, .preconditionFailed: self = .keyNotFound

@@ -5,9 +5,9 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// A call with messages both ways over the gateway, where it has one request and lines of JSON.
+/// Adapts a bidirectional streaming call to the gateway, where it has one request and a response of JSON lines.
 ///
-/// It lives on an event loop like other calls; the lines wait, up to a bound, for the task that sends them.
+/// It runs on an event loop like other calls. Lines wait in a bounded queue for the task that sends them.
 final class GatewayStream: GRPCServerStream {
     let eventLoop: any EventLoop
     private let lines: GatewayLines
@@ -23,11 +23,11 @@ final class GatewayStream: GRPCServerStream {
         self.write = write
     }
 
-    /// Starts a call with its only request; the lines are those of the answer.
+    /// Starts a call with its only request, and returns the response lines.
     ///
     /// - Parameters:
-    ///   - write: makes JSON of a message.
-    ///   - make: what answers.
+    ///   - write: Converts a response message to JSON.
+    ///   - make: Creates the call's handler.
     static func start(
         _ request: ByteBuffer, on loop: any EventLoop = MultiThreadedEventLoopGroup.singleton.any(),
         write: @escaping @Sendable (ByteBuffer) throws(GRPCStatus) -> [UInt8],
@@ -40,7 +40,7 @@ final class GatewayStream: GRPCServerStream {
             end: { lines.isFinished ? .whole : .saying(GatewayJSON.streamError(serverStops)) })
     }
 
-    /// What etcd's gateway says when the server behind it goes.
+    /// The error that etcd's gateway reports when its server shuts down.
     private static let serverStops = GRPCStatus(.unavailable, "transport is closing")
 
     private func begin(
@@ -80,7 +80,7 @@ final class GatewayStream: GRPCServerStream {
     func finish(_ status: GRPCStatus) {
         if status.code != .ok { lines.add(GatewayJSON.streamError(status)) }
         lines.finish()
-        // Not at once: the handler is in the middle of something.
+        // Close later, because the handler is still on the call stack.
         let bound = NIOLoopBound(self, eventLoop: eventLoop)
         eventLoop.execute { bound.value.close() }
     }
@@ -92,8 +92,8 @@ final class GatewayStream: GRPCServerStream {
 }
 
 extension GatewayJSON {
-    /// The last line of a stream that ends with an error: of another form than the error of a call with one answer, and
-    /// without a line end, as in etcd.
+    /// Returns the last line of a failed stream. As in etcd, its format differs from a unary call's error and it has no
+    /// trailing newline.
     static func streamError(_ status: GRPCStatus) -> [UInt8] {
         let http = HTTPStatus(status.gatewayStatus)
         var json = GoJSON()
@@ -106,7 +106,7 @@ extension GatewayJSON {
     }
 }
 
-/// Lines between the loop of a watch and the task that sends them.
+/// A queue of lines between a watch's event loop and the task that sends them.
 final class GatewayLines: Sendable {
     enum Event { case hasRoom, isGone }
 
@@ -116,17 +116,17 @@ final class GatewayLines: Sendable {
         var lines: [[UInt8]] = []
         var isFinished = false
         var isGone = false
-        /// The watch was told that there is no room.
+        /// Whether `hasRoom` has returned false, so that the watch is waiting for room.
         var isBlocked = false
         var waiter: Waiter?
         var tell: (@Sendable (Event) -> Void)?
     }
 
     private let state = Mutex(State())
-    /// Lines above which the watch has to wait; it adds what it is in the middle of.
+    /// The queue length at which the watch must pause. It may still add the lines that it is producing.
     static let linesMax = 16
 
-    /// - Parameter tell: told that there is room again, and that the client has gone.
+    /// - Parameter tell: Called when there is room again, and when the client disconnects.
     func connect(_ tell: @escaping @Sendable (Event) -> Void) {
         let isGone = state.withLock { state in
             state.tell = tell
@@ -155,10 +155,10 @@ final class GatewayLines: Sendable {
         waiter?.resume(returning: line)
     }
 
-    /// Whether the watch itself has said its last.
+    /// Whether the producer has finished the stream.
     var isFinished: Bool { state.withLock { $0.isFinished } }
 
-    /// No more lines come.
+    /// Marks the end of the lines.
     func finish() {
         let waiter = state.withLock { state in
             state.isFinished = true
@@ -168,7 +168,7 @@ final class GatewayLines: Sendable {
         waiter?.resume(returning: nil)
     }
 
-    /// The client has gone, or wants no more.
+    /// Discards the lines because the client has disconnected or cancelled.
     func end() {
         let (waiter, tell) = state.withLock { state in
             let tell = state.isGone ? nil : state.tell
@@ -181,7 +181,7 @@ final class GatewayLines: Sendable {
         tell?(.isGone)
     }
 
-    /// The next line; nil after the last, or when the task is cancelled. For one task.
+    /// Returns the next line, or nil after the last one or if the task is cancelled. Call from a single task.
     func next() async -> [UInt8]? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { (waiter: Waiter) in
@@ -192,7 +192,7 @@ final class GatewayLines: Sendable {
                         state.isBlocked = false
                         return (.some(line), state.tell)
                     }
-                    // A cancellation before this point found no waiter to wake, so it is looked at here.
+                    // An earlier cancellation found no waiter to resume, so check for it here.
                     if state.isFinished || state.isGone || Task.isCancelled { return (.some(nil), nil) }
                     state.waiter = waiter
                     return (nil, nil)

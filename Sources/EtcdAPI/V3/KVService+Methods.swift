@@ -4,9 +4,9 @@ import NIOCore
 import RegistryStore
 import SwiftProtobuf
 
-/// The methods of `KV` over bytes. What many keys take part in is done away from the connection's event loop.
+/// The `KV` methods on serialized messages. Operations on many keys run off the connection's event loop.
 extension KVService {
-    /// `Put` without a message object for the answer.
+    /// `Put`, with the response encoded directly instead of through a message object.
     var putMethod: GRPCMethod {
         context.kept { buffer, _ throws(GRPCStatus) in
             let request = try WirePut.read(buffer)
@@ -20,7 +20,7 @@ extension KVService {
         }
     }
 
-    /// `Range` without message objects for the keys.
+    /// `Range`, with the keys encoded directly instead of through message objects.
     var rangeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in
             let query = try RangeQuery(try Messages.read(buffer), context)
@@ -63,14 +63,14 @@ extension KVService {
         return answer
     }
 
-    // MARK: What takes long
+    // MARK: Cost estimates
 
     private func isLong(_ query: RangeQuery) -> Bool {
-        // Of the past: all that has changed since may have to be gone through, for one key too.
+        // A historical read may have to scan every change since that revision, even for a single key.
         query.past != nil || query.storeLimit > LongAnswers.keys && holdsMany(query.keys)
     }
 
-    /// Whether a range has many keys now.
+    /// Whether a range currently has enough keys to count as large.
     private func holdsMany(_ keys: KeyRange) -> Bool { count(keys) > LongAnswers.keys }
 
     private func count(_ keys: KeyRange) -> Int {
@@ -86,8 +86,8 @@ extension KVService {
         return room < 0
     }
 
-    /// Takes what a transaction may look at from the room, until there is none left. Each look costs something, also
-    /// one that finds nothing.
+    /// Subtracts a transaction's worst-case cost from `room`, stopping once it is negative. Every lookup costs at least
+    /// 1, even if it finds nothing.
     private func take(_ request: EtcdTxnRequest, from room: inout Int) {
         for compare in request.compare where room >= 0 {
             room -= 1 + count(KeyRange(key: compare.key, end: compare.rangeEnd))
@@ -108,9 +108,9 @@ extension KVService {
     }
 }
 
-/// How long an answer may still become.
+/// Tracks the remaining size budget of a response.
 struct AnswerRoom {
-    /// What one connection may hold; more could not be sent.
+    /// The buffer limit of one connection. A larger response could not be sent.
     static let bytesMax = GRPCServerConfiguration().connectionHeldBytesMax
     private var left = bytesMax
 

@@ -3,7 +3,7 @@ import GRPC
 import RegistryStore
 
 extension KVService {
-    /// - Parameter bytes: the length of the request, which is bounded when it writes.
+    /// - Parameter bytes: The request size, which is limited if the transaction writes.
     func txn(_ request: EtcdTxnRequest, bytes: Int = 0) throws(GRPCStatus) -> EtcdTxnResponse {
         try TxnCheck.check(request)
         if !TxnCheck.isReadOnly(request) { try Self.check(bytes: bytes) }
@@ -29,7 +29,7 @@ extension KVService {
         return response
     }
 
-    // MARK: Requests as steps
+    // MARK: Converting requests to steps
 
     private func step(_ request: EtcdTxnRequest) throws(GRPCStatus) -> Step {
         .branch(
@@ -52,13 +52,13 @@ extension KVService {
         }
     }
 
-    // MARK: Results as responses
+    // MARK: Converting results to responses
 
-    /// The revision that a reader inside a transaction sees: one more from the first write on.
+    /// Tracks the revision that operations inside a transaction see. It increases by one at the first write.
     private struct TxnProgress {
         let before: Int64
         var hasWritten = false
-        /// What the answers of all its operations together may take.
+        /// The size budget shared by the responses of all operations.
         var room = AnswerRoom()
         var revision: Int64 { hasWritten ? before + 1 : before }
     }
@@ -98,7 +98,7 @@ extension KVService {
         return responses
     }
 
-    /// Inside a transaction headers say nothing but the revision.
+    /// Returns the header for a response inside a transaction, which contains only the revision.
     private func innerHeader(_ progress: TxnProgress) -> EtcdResponseHeader {
         var header = EtcdResponseHeader()
         header.revision = context.keyspace.index(of: progress.revision)

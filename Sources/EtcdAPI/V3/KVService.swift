@@ -4,10 +4,10 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// etcd's service `KV`: the keys of the store with revisions, conditions and transactions.
+/// etcd's `KV` service: reads, writes, transactions and compaction.
 struct KVService: Sendable {
     let context: V3Context
-    /// Bytes of a request to write, as etcd counts them (1.5 MiB, with what it wraps around a request).
+    /// The maximum size of a write request: 1.5 MiB including `wrapperBytes` of overhead, as in etcd.
     static let requestBytesMax = 1_572_864
     private static let wrapperBytes = 17
 
@@ -22,7 +22,7 @@ struct KVService: Sendable {
         return try response(answer, header: context.header(revision), &room)
     }
 
-    /// The entries asked for, and the revision of the store when they were read.
+    /// Returns the matching entries and the store's revision at the time of the read.
     func find(_ query: RangeQuery) throws(GRPCStatus) -> (RangeQuery.Answer, revision: Int64) {
         let found: RangeResult
         if let past = query.past {
@@ -53,7 +53,7 @@ struct KVService: Sendable {
 
     // MARK: Writing
 
-    /// - Parameter bytes: the length of the request, which is bounded.
+    /// - Parameter bytes: The request size, which is checked against the limit.
     func put(_ request: EtcdPutRequest, bytes: Int = 0) throws(GRPCStatus) -> EtcdPutResponse {
         let receipt = try write(WirePut(request), bytes: bytes)
         var response = EtcdPutResponse()
@@ -67,7 +67,7 @@ struct KVService: Sendable {
     func write(_ request: WirePut, bytes: Int) throws(GRPCStatus) -> Receipt {
         try request.check()
         try Self.check(bytes: bytes)
-        // etcd looks for the lease before the key.
+        // etcd checks the lease before the key.
         if request.ignoreValue, request.lease != 0, registry.lease(context.leaseID(request.lease), in: namespace) == nil
         {
             throw .leaseNotFound
@@ -79,7 +79,7 @@ struct KVService: Sendable {
         }
     }
 
-    /// - Parameter bytes: the length of the request, which is bounded.
+    /// - Parameter bytes: The request size, which is checked against the limit.
     func deleteRange(_ request: EtcdDeleteRangeRequest, bytes: Int = 0) throws(GRPCStatus) -> EtcdDeleteRangeResponse {
         guard !request.key.isEmpty else { throw .emptyKey }
         try Self.check(bytes: bytes)

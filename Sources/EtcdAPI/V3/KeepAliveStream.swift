@@ -2,7 +2,7 @@ import EtcdMessages
 import GRPC
 import NIOCore
 
-/// One call of `Lease/LeaseKeepAlive`: each request is answered at once, in order.
+/// Handles one `Lease/LeaseKeepAlive` call. It responds to each request immediately and in order.
 final class KeepAliveStream: GRPCStreamHandler {
     private let stream: any GRPCServerStream
     private let service: LeaseService
@@ -29,11 +29,11 @@ final class KeepAliveStream: GRPCStreamHandler {
     func closed() {}
 }
 
-/// Counts answers that wait for a client that asks and does not read.
+/// Counts the responses queued for a client that sends requests but does not read.
 struct UnreadAnswers {
     private var count = 0
 
-    /// Whether one more may be sent; ends the stream when not.
+    /// Returns whether another response may be sent, and ends the stream if not.
     mutating func admit(_ stream: any GRPCServerStream, _ context: V3Context) -> Bool {
         if stream.isWritable {
             count = 0
@@ -41,7 +41,7 @@ struct UnreadAnswers {
         }
         count += 1
         guard count > context.configuration.unreadAnswersMax else { return true }
-        // Said once; what comes until the stream is gone is dropped.
+        // Fail the stream only once, and drop further responses until it closes.
         if count == context.configuration.unreadAnswersMax + 1 {
             context.metrics.count { $0.streamsUnread += 1 }
             stream.finish(GRPCStatus(.resourceExhausted, "regdns: the client is not reading responses"))

@@ -4,17 +4,20 @@ import GRPC
 import RegistryStore
 import Synchronization
 
-/// What locks and elections are made of, in the way of etcd's Go client, whose own ones stand in the same queues: keys
-/// below one name, each under the lease of who waits. Whose key was created first has the turn; the others wait until
-/// all before theirs are gone.
+/// The wait queue behind locks and elections. It uses the same keys as etcd's Go client, so both kinds of lock exclude
+/// each other.
+///
+/// A queue is the set of keys under one name, each attached to its waiter's lease. The key that was created first holds
+/// the lock. The others wait until all earlier keys are deleted.
 final class KeyQueue: Sendable {
     let kv: KVService
     private let lease: LeaseService
     private let removals: KeyRemovals
-    /// Calls that wait at a key: a client that asks again before its first call has ended keeps its place.
+    /// The number of calls waiting on each key. A client that retries before its first call has ended keeps its
+    /// position.
     private let waiting = Mutex<[Data: Int]>([:])
 
-    /// Seconds of the lease of who brings none.
+    /// The TTL of the lease granted to a caller that does not supply one.
     private static let leaseSeconds: Int64 = 60
 
     init(kv: KVService, lease: LeaseService, watch: WatchService) {
@@ -23,32 +26,32 @@ final class KeyQueue: Sendable {
         removals = KeyRemovals(context: kv.context, watch: watch)
     }
 
-    /// A place in a queue.
+    /// A position in a queue.
     struct Place: Sendable {
         let queue: Data
         let key: Data
         let lease: Int64
-        /// Which tells it from a later place of the same lease.
+        /// Distinguishes this position from a later one with the same lease.
         let createRevision: Int64
-        /// Of when it was taken.
+        /// The response header from when the position was taken.
         let header: EtcdResponseHeader
-        /// What stood there when the lease had the place already; nil for a new one.
+        /// The key's value if the lease was already in the queue, or nil for a new position.
         let oldValue: Data?
     }
 
-    /// The key of a lease's place.
+    /// Returns the key of a lease in a queue.
     static func key(of lease: Int64, in queue: Data) -> Data { start(of: queue) + Data(String(lease, radix: 16).utf8) }
 
     private static func start(of queue: Data) -> Data { queue + Data("/".utf8) }
 
-    /// All places of a queue.
+    /// Returns the range of all keys in a queue.
     static func keys(of queue: Data) -> KeyRange { KeyRange(prefix: Array(start(of: queue))) }
 
-    // MARK: Places
+    // MARK: Joining and leaving
 
-    /// Takes a place at the end, or the one that the lease has already.
+    /// Joins the end of the queue, or returns the lease's existing position.
     ///
-    /// - Parameter lease: 0 for a new one.
+    /// - Parameter lease: The lease ID, or 0 to grant a new lease.
     func enter(_ queue: Data, lease: Int64, value: Data = Data()) throws(GRPCStatus) -> Place {
         let lease = lease == 0 ? try grantLease() : lease
         let key = Self.key(of: lease, in: queue)
@@ -81,15 +84,15 @@ final class KeyQueue: Sendable {
         return try lease.grant(request).id
     }
 
-    /// Waits until a place has the turn. When that fails, or the client goes, the place is given up.
+    /// Waits until `place` is first in its queue. Leaves the queue on failure or cancellation.
     ///
-    /// - Returns: the header of when it was so.
+    /// - Returns: The header of the read that found it first.
     func turn(of place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
         do throws(GRPCStatus) {
             let header = try await wait(at: place)
-            // Nobody would be told, and others would wait for who does not know.
+            // The client would never learn that it holds the lock, and the others would wait for it.
             if Task.isCancelled { throw GRPCStatus(.cancelled, "context canceled") }
-            // Now it is held, and no call that ends takes it away.
+            // The lock is now held, so another call that ends must not release it.
             waiting.withLock { $0[place.key] = nil }
             return header
         } catch {
@@ -99,12 +102,12 @@ final class KeyQueue: Sendable {
     }
 
     private func wait(at place: Place) async throws(GRPCStatus) -> EtcdResponseHeader {
-        // What is not kept yet could be somebody else's after a restart.
+        // If the key were not durable, another client could get the lock after a restart.
         try await kv.context.settle()
         var own = EtcdRangeRequest()
         own.key = place.key
         while true {
-            // First who is before: nobody comes there any more.
+            // Read the predecessor before our own key. No new key can get ahead of ours.
             let ahead = try lastBefore(place)
             let present = try kv.range(own)
             guard present.kvs.first?.createRevision == place.createRevision else { throw .placeLost }
@@ -123,14 +126,14 @@ final class KeyQueue: Sendable {
         return try kv.range(request)
     }
 
-    /// Gives up a place, unless another call of the same client still waits there, or has been told that it holds it.
+    /// Leaves the queue, unless another call of the same client is still waiting on the key or has acquired the lock.
     func leave(_ place: Place) throws(GRPCStatus) {
         let result = waiting.withLock { waiting -> Result<Void, GRPCStatus> in
             guard let count = waiting[place.key] else { return .success(()) }
             waiting[place.key] = count > 1 ? count - 1 : nil
             guard count == 1 else { return .success(()) }
             do throws(GRPCStatus) {
-                // An old place without anybody before it is held since before this call.
+                // An existing position with no predecessor already held the lock before this call.
                 if place.oldValue != nil, try lastBefore(place).kvs.isEmpty { return .success(()) }
                 var delete = EtcdDeleteRangeRequest()
                 delete.key = place.key
@@ -143,7 +146,7 @@ final class KeyQueue: Sendable {
         try result.get()
     }
 
-    /// The place whose turn it is, and a header of when that was so.
+    /// Returns the first key in the queue, and the header of that read.
     func first(of queue: Data) throws(GRPCStatus) -> (EtcdKeyValue?, EtcdResponseHeader) {
         var request = EtcdRangeRequest(Self.keys(of: queue))
         request.sortTarget = .create
@@ -155,7 +158,8 @@ final class KeyQueue: Sendable {
 }
 
 extension EtcdTxnRequest {
-    /// One operation on the condition that a key was created at a revision; 0 for a key that must not be there.
+    /// Returns a transaction that runs `operation` if `key` was created at `revision`. Revision 0 requires the key to
+    /// be absent.
     static func when(
         _ key: Data, wasCreatedAt revision: Int64, _ operation: EtcdRequestOp.OneOf_Request,
         otherwise: EtcdRequestOp.OneOf_Request? = nil
@@ -182,7 +186,7 @@ extension EtcdRangeRequest {
     init(_ keys: KeyRange) {
         self.init()
         key = Data(keys.lower)
-        // Without an end: to the last key there is.
+        // A single zero byte means that the range has no upper bound.
         rangeEnd = Data(keys.upper ?? [0])
     }
 }

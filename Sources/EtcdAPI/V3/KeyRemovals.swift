@@ -4,11 +4,11 @@ import GRPC
 import NIOCore
 import NIOPosix
 
-/// Wakes tasks when keys are deleted: by watches, as clients have them, with their bounds and among their numbers.
+/// Lets tasks wait for keys to be deleted. It uses ordinary watches, which count towards the watch limits and metrics.
 struct KeyRemovals: Sendable {
     private let context: V3Context
     private let watch: WatchService
-    /// One for all: each loop with watches reads all changes.
+    /// All waits share one event loop, because every loop that has watches reads all changes.
     private let loop: any EventLoop
 
     init(context: V3Context, watch: WatchService) {
@@ -17,10 +17,10 @@ struct KeyRemovals: Sendable {
         loop = MultiThreadedEventLoopGroup.singleton.next()
     }
 
-    /// Waits until one of some keys was deleted after a revision. May return without that when the history since then
-    /// is gone: the caller looks again.
+    /// Waits until one of `keys` is deleted after `revision`. Also returns if that revision was compacted, so the
+    /// caller must check again.
     ///
-    /// - Throws: `cancelled` with the task; `resourceExhausted` when there are too many watches.
+    /// - Throws: `cancelled` if the task is cancelled, or `resourceExhausted` if there are too many watches.
     func wait(for keys: [Data], after revision: Int64) async throws(GRPCStatus) {
         let requests = try keys.map { key throws(GRPCStatus) -> ByteBuffer in
             var create = EtcdWatchCreateRequest()
@@ -51,7 +51,7 @@ struct KeyRemovals: Sendable {
     }
 }
 
-/// The client's end of such a watch.
+/// The in-process client side of a `KeyRemovals` watch.
 private final class RemovalBell: GRPCServerStream {
     let eventLoop: any EventLoop
     let isWritable = true

@@ -3,13 +3,13 @@ import EtcdMessages
 import GRPC
 import RegistryStore
 
-/// A number for all keys as they were at a revision, which jobs compare to find copies that differ (`Hash`, `HashKV`).
+/// Hashes all keys at a revision (`Hash`, `HashKV`). Maintenance jobs compare hashes to detect diverged replicas.
 ///
-/// Equal content of one node has the same number at the same revision. It is not the number that etcd has for it, and
-/// other nodes count revisions otherwise.
+/// On one node, the same content at the same revision has the same hash. It is not comparable with etcd's hash, or with
+/// that of another node, whose revisions differ.
 struct KeyspaceHash: Sendable {
     let context: V3Context
-    /// Keys that are read at once: others wait for the store meanwhile.
+    /// The page size. Each read holds the store's lock.
     private static let keysPerRead = 500
 
     func ofAll(_ request: EtcdEmptyRequest) async throws(GRPCStatus) -> EtcdHashResponse {
@@ -20,12 +20,12 @@ struct KeyspaceHash: Sendable {
         return response
     }
 
-    /// - Parameter request: of a revision; 0 is the present one.
+    /// Hashes the keys at the requested revision, where 0 means the current one.
     func upToRevision(_ request: EtcdHashKVRequest) async throws(GRPCStatus) -> EtcdHashKVResponse {
         let revision = request.revision > 0 ? try context.past(request.revision) : context.registry.revision
         var response = EtcdHashKVResponse()
         response.hash = try await hash(at: revision)
-        // The first one that clients have left to be read; 0 while they have compacted nothing.
+        // The oldest revision that client compaction has left readable, or 0 if no client has compacted.
         let first = context.firstWatchable(feedCompacted: 0)
         response.compactRevision = first == 0 ? 0 : context.header(first).revision
         response.header = context.header()
@@ -45,7 +45,7 @@ struct KeyspaceHash: Sendable {
         return UInt32(truncatingIfNeeded: hash.value ^ hash.value >> 32)
     }
 
-    /// Takes some keys in, and tells where the next ones begin; nil after the last.
+    /// Hashes one page of keys, and returns the start of the next page, or nil after the last.
     private func add(
         from lower: [UInt8], at revision: Int64, to hash: FNV1a
     ) throws(GRPCStatus) -> (FNV1a, next: [UInt8]?) {

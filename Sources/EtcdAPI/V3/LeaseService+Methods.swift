@@ -2,8 +2,7 @@ import EtcdMessages
 import GRPC
 import RegistryStore
 
-/// The methods of `Lease` in which many keys or leases can take part: those are done away from the connection's event
-/// loop.
+/// The `Lease` methods that can involve many keys or leases. Large cases run off the connection's event loop.
 extension LeaseService {
     var revokeMethod: GRPCMethod {
         .immediateOrLater { buffer, _ throws(GRPCStatus) in

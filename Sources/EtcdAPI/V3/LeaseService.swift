@@ -3,11 +3,11 @@ import FoundationEssentials
 import GRPC
 import RegistryStore
 
-/// etcd's service `Lease`. A registration with a lease of its own (a v2 ttl, an HTTP dialect) appears as a lease with
-/// that one key: it can be asked for, kept alive and revoked like a granted one, but is not listed.
+/// etcd's `Lease` service. An entry with its own lease (a v2 TTL, or an HTTP registration) appears as a lease with one
+/// key. It can be queried, renewed and revoked like a granted lease, but is not listed.
 struct LeaseService: Sendable {
     let context: V3Context
-    /// etcd's bound, in seconds.
+    /// etcd's maximum lease TTL.
     static let secondsMax: Int64 = 9_000_000_000
 
     private var registry: Registry { context.registry }
@@ -32,18 +32,19 @@ struct LeaseService: Sendable {
         return response
     }
 
-    /// A number with this node's mark, where there are several; nil for the registry's choice.
+    /// Returns a random lease ID that contains this node's tag, or nil on a single node, where the registry chooses the
+    /// ID.
     private func ownNumber() -> Int64? {
         let tag = context.keyspace.numbers.tag
         guard tag != 0 else { return nil }
         return Int64(tag) << Self.idBits | .random(in: 1..<1 << Self.idBits)
     }
 
-    /// Bits of an id below its mark.
+    /// The number of bits of a lease ID below the node tag.
     static let idBits: Int64 = 55
 
-    /// Whether a lease that is not known here may run at another node: a client that was told that it is over would
-    /// give up its registration. Leases come here with the first key that is attached to them.
+    /// Whether a lease that is unknown here may exist on another node. Reporting it as expired would make the client
+    /// abandon its registration. A lease is replicated only with the first key attached to it.
     private func mayBeElsewhere(_ id: Int64) -> Bool {
         context.configuration.hasSeveralMembers && id >> Self.idBits != Int64(context.keyspace.numbers.tag)
     }
@@ -59,8 +60,8 @@ struct LeaseService: Sendable {
         return response
     }
 
-    /// Answers a lease that is not there with 0 seconds. In a cluster one that another node may have granted with
-    /// `Unavailable`, which clients try again, at any node, until the lease is over by their own clock.
+    /// Renews a lease. An unknown lease gets a TTL of 0. If another node may have granted it, the call fails with
+    /// `Unavailable` instead, which clients retry on any node until the lease expires by their own clock.
     func keepAlive(_ request: EtcdLeaseKeepAliveRequest) throws(GRPCStatus) -> EtcdLeaseKeepAliveResponse {
         var response = EtcdLeaseKeepAliveResponse()
         response.id = request.id
@@ -75,7 +76,7 @@ struct LeaseService: Sendable {
         return response
     }
 
-    /// Answers a lease that is not there with -1 seconds.
+    /// Returns a lease's remaining time. An unknown lease gets a TTL of -1.
     func timeToLive(_ request: EtcdLeaseTimeToLiveRequest) throws(GRPCStatus) -> EtcdLeaseTimeToLiveResponse {
         var response = EtcdLeaseTimeToLiveResponse()
         response.header = context.header()
@@ -85,13 +86,13 @@ struct LeaseService: Sendable {
             return response
         }
         response.grantedTtl = Self.grantedSeconds(lease)
-        // One that does not run is shown whole.
+        // A lease that is not running reports its full TTL.
         response.ttl = lease.remainingMilliseconds.map { $0 / 1000 } ?? response.grantedTtl
         if request.keys { response.keys = context.keys(ofLease: request.id).map { Data($0) } }
         return response
     }
 
-    /// The granted leases, those first that end first.
+    /// Lists the granted leases, ordered by expiry.
     func leases(_ request: EtcdLeaseLeasesRequest) throws(GRPCStatus) -> EtcdLeaseLeasesResponse {
         var response = EtcdLeaseLeasesResponse()
         response.header = context.header()
@@ -105,6 +106,6 @@ struct LeaseService: Sendable {
         return response
     }
 
-    /// Whole seconds; what other doors measure in milliseconds is rounded up.
+    /// Returns the lease length in seconds, rounded up because other APIs use milliseconds.
     private static func grantedSeconds(_ lease: LeaseInfo) -> Int64 { (lease.lengthMilliseconds &+ 999) / 1000 }
 }

@@ -1,11 +1,12 @@
 import EtcdMessages
 import GRPC
 
-/// etcd's service `Lock` (etcdserver/api/v3lock): for clients without the Go client's own locks, in the same queues.
+/// etcd's `Lock` service (etcdserver/api/v3lock), for clients that do not implement locking themselves. It shares its
+/// queues with the Go client's locks.
 struct LockService: Sendable {
     let queue: KeyQueue
 
-    /// Waits until the client's lease has the lock, and answers with the key to unlock.
+    /// Waits until the client's lease holds the lock, and returns the key to unlock.
     func lock(_ request: EtcdLockRequest) async throws(GRPCStatus) -> EtcdLockResponse {
         let place = try queue.enter(request.name, lease: request.lease)
         var response = EtcdLockResponse()

@@ -2,15 +2,15 @@ import EtcdMessages
 import GRPC
 import RegistryStore
 
-/// The parts of etcd's services `Cluster`, `Maintenance` and `Auth`, and of gRPC's health service, that a node answers
-/// for itself: it shows itself as a cluster of one.
+/// The supported parts of etcd's `Cluster`, `Maintenance` and `Auth` services and of gRPC's health service. The node
+/// presents itself as a single-member cluster.
 struct NodeServices: Sendable {
     let context: V3Context
     let urls: ClientURLs
-    /// What an empty store takes, as an empty database file does: tools divide by it.
+    /// The reported size of an empty store. It is not zero because tools divide by it.
     private static let emptyBytes = 4096
 
-    /// - Parameter arrival: the address of this node that the call came in on; nil when it is not known.
+    /// - Parameter arrival: The local address of the call's connection, or nil if unknown.
     func memberList(
         _ request: EtcdMemberListRequest, arrival: EtcdAddress?
     ) throws(GRPCStatus) -> EtcdMemberListResponse {
@@ -39,7 +39,7 @@ struct NodeServices: Sendable {
         return response
     }
 
-    /// There is none to be told of, nor to be taken back.
+    /// There are never any alarms to list or disarm, and activating one fails.
     func alarm(_ request: EtcdAlarmRequest) throws(GRPCStatus) -> EtcdAlarmResponse {
         guard request.action != .activate else {
             throw GRPCStatus(.failedPrecondition, "regdns: alarms need --store etcd")
@@ -49,7 +49,7 @@ struct NodeServices: Sendable {
         return response
     }
 
-    /// Done already: deleted keys leave nothing behind that would have to be cleared.
+    /// Does nothing, because deleted keys leave no space to reclaim.
     func defragment(_ request: EtcdEmptyRequest) throws(GRPCStatus) -> EtcdHeaderResponse { EtcdHeaderResponse() }
 
     func authenticate(_ request: EtcdAuthenticateRequest) throws(GRPCStatus) -> EtcdAuthenticateResponse {
@@ -62,7 +62,7 @@ struct NodeServices: Sendable {
         return response
     }
 
-    /// It is off.
+    /// Does nothing, because etcd authentication is already disabled.
     func authDisable(_ request: EtcdEmptyRequest) throws(GRPCStatus) -> EtcdHeaderResponse {
         var response = EtcdHeaderResponse()
         response.header = context.header()
@@ -87,7 +87,7 @@ struct NodeServices: Sendable {
         return response
     }
 
-    // MARK: What is refused
+    // MARK: Unsupported methods
 
     private static let membersFixed = GRPCStatus(
         .failedPrecondition, "regdns: the etcd API cannot change cluster membership; use --join")
@@ -103,16 +103,16 @@ struct NodeServices: Sendable {
         "regdns: revisions are local to each node, so hashes are not comparable; compare nodes with "
             + "GET /api/v1/cluster/sync")
 
-    /// A service, methods of it, and why they are refused.
+    /// Methods of a service, and the status that they fail with.
     typealias Refusal = (service: String, methods: [String], status: GRPCStatus)
 
-    /// What is known and not served.
+    /// The methods that are recognized but never supported.
     static let refused: [Refusal] = [
         ("etcdserverpb.Cluster", ["MemberAdd", "MemberRemove", "MemberUpdate", "MemberPromote"], membersFixed),
         ("etcdserverpb.Maintenance", ["MoveLeader", "Downgrade"], noLeader),
         ("etcdserverpb.Maintenance", ["Snapshot"], noSnapshots),
         ("etcdserverpb.Auth", ["AuthEnable", "UserAdd", "RoleAdd"], noUsers),
-        // Of those that are not there.
+        // These refer to an existing user or role, and there are none.
         (
             "etcdserverpb.Auth",
             ["UserGet", "UserDelete", "UserChangePassword", "UserGrantRole", "UserRevokeRole"], .userNotFound
@@ -123,7 +123,7 @@ struct NodeServices: Sendable {
         ),
     ]
 
-    /// What only a lone node can answer for all.
+    /// The methods that are rejected in a gossip cluster.
     static let refusedAmongSeveral: [Refusal] = [
         ("v3lockpb.Lock", ["Lock", "Unlock"], .locksRefused),
         ("v3electionpb.Election", ["Campaign", "Proclaim", "Leader", "Observe", "Resign"], .locksRefused),

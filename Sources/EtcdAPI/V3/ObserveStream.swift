@@ -3,19 +3,20 @@ import FoundationEssentials
 import GRPC
 import NIOCore
 
-/// One call of `Election/Observe`: tells who leads, what the leader proclaims, and who follows.
+/// Handles one `Election/Observe` call: reports the leader, its proclamations and its successors.
 ///
-/// It stands between the client and a watch of the queue: handler of the one, stream of the other. When a leader ends,
-/// what has passed meanwhile is skipped; the last that is told is always the present. Lives on the call's event loop.
+/// It sits between the client and a watch on the queue, acting as the client's handler and the watch's stream. When a
+/// leader leaves, intermediate states are skipped, and the last message always reflects the current state. It runs on
+/// the call's event loop.
 final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
     private let stream: any GRPCServerStream
     private let queue: KeyQueue
     private let makeWatch: (any GRPCServerStream) -> WatchStream
     private var name: Data?
-    /// Refers back here; let go when the call is over.
+    /// Forms a reference cycle with this object, which is broken when the call closes.
     private var watch: WatchStream?
     private var leader: Data?
-    /// The revision through which the client knows all.
+    /// The revision up to which the client is up to date.
     private var position: Int64 = 0
 
     init(stream: any GRPCServerStream, queue: KeyQueue, watch: @escaping (any GRPCServerStream) -> WatchStream) {
@@ -24,7 +25,7 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
         makeWatch = watch
     }
 
-    // MARK: The client
+    // MARK: Client side
 
     func received(_ message: ByteBuffer) {
         guard name == nil else { return }
@@ -46,7 +47,7 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
         watch = nil
     }
 
-    /// Tells the present, and watches from there.
+    /// Sends the current leader and starts watching from that revision.
     private func begin(_ name: Data) throws(GRPCStatus) {
         try tellPresent(name)
         let keys = EtcdRangeRequest(KeyQueue.keys(of: name))
@@ -74,7 +75,7 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
         stream.flush()
     }
 
-    // MARK: The watch
+    // MARK: Watch side
 
     var eventLoop: any EventLoop { stream.eventLoop }
     var isWritable: Bool { stream.isWritable }
@@ -98,10 +99,10 @@ final class ObserveStream: GRPCStreamHandler, GRPCServerStream {
         }
     }
 
-    /// A client that reads too slowly has missed something; it goes on from now.
+    /// Resumes from the current state after a slow client's watch was compacted.
     private func restart(_ name: Data, _ response: EtcdWatchResponse) throws(GRPCStatus) {
         guard response.compactRevision != 0 else { throw GRPCStatus(.resourceExhausted, response.cancelReason) }
-        // Not at once: the watch is in the middle of something.
+        // Restart later, because the watch is still on the call stack.
         eventLoop.assumeIsolated().execute { [weak self] in
             guard let self, self.watch != nil else { return }
             do throws(GRPCStatus) { try self.begin(name) } catch { self.stream.finish(error) }

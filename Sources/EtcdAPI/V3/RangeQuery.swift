@@ -2,12 +2,12 @@ import EtcdMessages
 import GRPC
 import RegistryStore
 
-/// A range request taken apart: what to ask the store for, and what to do with the entries it gives.
+/// A parsed range request: the read to perform on the store, and how to filter, sort and limit its result.
 struct RangeQuery {
     let keys: KeyRange
-    /// The revision of the store to read at; nil for the present.
+    /// The revision to read at, or nil for the current one.
     let past: Int64?
-    /// How many entries to ask the store for.
+    /// The maximum number of entries to read from the store.
     let storeLimit: Int
     private let request: EtcdRangeRequest
 
@@ -24,12 +24,12 @@ struct RangeQuery {
         } else if selects || request.limit <= 0 || request.limit >= Int64(Int.max) {
             storeLimit = .max
         } else {
-            // etcd takes one more than asked for, to know of `more`, and sorts by another field than the key only then.
+            // etcd reads one extra entry to compute `more`, and sorts by a non-key field only after that.
             storeLimit = Int(request.limit) + 1
         }
     }
 
-    /// What a client gets.
+    /// The result after filtering, sorting and limiting.
     struct Answer {
         var entries: [Entry]
         var more = false
@@ -60,7 +60,7 @@ struct RangeQuery {
         keep(request.minCreateRevision) { keyspace.index(of: $0.createRevision) >= request.minCreateRevision }
     }
 
-    /// Equal ones keep the order of their keys, descending too: Swift's sort is stable.
+    /// Sorts the entries. Ties stay in key order, even when descending, because Swift's sort is stable.
     private func sort(_ entries: inout [Entry], _ registry: Registry) {
         let descends = request.sortOrder == .descend
         func order<Value>(_ value: (Entry) -> Value, _ precedes: (Value, Value) -> Bool) {

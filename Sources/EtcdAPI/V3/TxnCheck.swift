@@ -3,9 +3,9 @@ import FoundationEssentials
 import GRPC
 import RegistryStore
 
-/// What etcd refuses of a transaction before it looks at any key (etcdserver/api/v3rpc/key.go).
+/// The validation that etcd performs on a transaction before reading any key (etcdserver/api/v3rpc/key.go).
 enum TxnCheck {
-    /// Operations, or conditions, of one list, those of enclosing transactions counted in.
+    /// The maximum number of operations or comparisons in one list, including those of enclosing transactions.
     static let operationsMax = 128
 
     static func check(_ request: EtcdTxnRequest) throws(GRPCStatus) {
@@ -14,8 +14,8 @@ enum TxnCheck {
         _ = try Touched(request.failure)
     }
 
-    /// Keys are there, flags agree, and there are not too many operations. The room shrinks with the depth, so the
-    /// recursion is bounded, as it is by the decoder's.
+    /// Checks that keys are not empty, flags are consistent and the operation limit is met. `room` shrinks at each
+    /// level, which bounds the recursion, as does the decoder's depth limit.
     private static func checkForm(_ request: EtcdTxnRequest, room: Int) throws(GRPCStatus) {
         let count = max(request.compare.count, request.success.count, request.failure.count)
         guard count <= room else { throw .tooManyOperations }
@@ -34,7 +34,7 @@ enum TxnCheck {
         }
     }
 
-    /// Whether a transaction only reads: such a one has no bound on its length.
+    /// Whether a transaction only reads. The request size limit does not apply to such a transaction.
     static func isReadOnly(_ request: EtcdTxnRequest) -> Bool {
         (request.success + request.failure).allSatisfy { operation in
             switch operation.request {
@@ -45,7 +45,7 @@ enum TxnCheck {
         }
     }
 
-    /// What a list of operations writes; making it finds keys that would be written twice.
+    /// The keys that a list of operations writes. The initializer throws if a key would be written twice.
     private struct Touched {
         var puts: Set<[UInt8]> = []
         var deletes = KeyRangeSet()
@@ -54,7 +54,7 @@ enum TxnCheck {
             var own: [KeyRange] = []
             for case .requestDeleteRange(let request)? in operations.map(\.request) {
                 let (key, end) = (Array(request.key), Array(request.rangeEnd))
-                // A range end of one zero byte is a key like others in this check, so that `[a, \0)` is empty.
+                // In this check a range end of one zero byte is an ordinary key, so `[a, \0)` is empty.
                 own.append(KeyRange(lower: key, upper: end.isEmpty ? key + [0] : end))
             }
             deletes.add(own)
@@ -75,11 +75,11 @@ enum TxnCheck {
     }
 }
 
-/// A set of keys as ranges that do not touch, in order.
+/// A set of keys, stored as sorted ranges that neither overlap nor touch.
 struct KeyRangeSet {
     private(set) var ranges: [KeyRange] = []
 
-    /// O(n log n): a list of operations adds a few times only.
+    /// Adds ranges in O(n log n). It is called only a few times per list of operations.
     mutating func add(_ more: [KeyRange]) {
         let all = (ranges + more.filter { !$0.isEmpty }).sorted { $0.lower.lexicographicallyPrecedes($1.lower) }
         ranges = []

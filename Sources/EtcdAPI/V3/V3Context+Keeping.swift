@@ -3,7 +3,7 @@ import NIOCore
 import RegistryStore
 
 extension V3Context {
-    /// A method that may write: it is answered when what it wrote is kept.
+    /// Wraps a method that may write, so that it responds only after its writes are durable.
     func kept(
         _ body: @escaping @Sendable (ByteBuffer, GRPCCall) throws(GRPCStatus) -> ByteBuffer
     ) -> GRPCMethod {
@@ -13,7 +13,7 @@ extension V3Context {
         }
     }
 
-    /// An answer that may write, once that is kept.
+    /// Runs `body`, and responds once its writes are durable.
     func kept(
         _ body: @escaping @Sendable () throws(GRPCStatus) -> ByteBuffer
     ) throws(GRPCStatus) -> GRPCAnswer {
@@ -41,7 +41,7 @@ extension V3Context {
         }
     }
 
-    /// Waits until everything that was written is kept.
+    /// Waits until all writes so far are durable.
     func settle() async throws(GRPCStatus) {
         do throws(RegistryError) {
             try await keyspace.durability?.settle()

@@ -3,15 +3,15 @@ import GRPC
 import RegistryStore
 import Synchronization
 
-/// What all v3 services share: the keys, who this node is, and how far clients have compacted.
+/// The state shared by all v3 services: the key space, the node's identity and the compaction revision.
 final class V3Context: Sendable {
     let keyspace: Keyspace
     let configuration: EtcdV3Configuration
     let metrics = V3Metrics()
-    /// The term in every header: a node is a cluster of its own that elected itself once.
+    /// The Raft term in every header: that of a single-member cluster after its first election.
     static let raftTerm: UInt64 = 2
-    /// The revision of the store up to which clients have compacted. Kept apart from the feed: what a client compacts
-    /// to can still be read and watched from, as in etcd, so the feed keeps that revision.
+    /// The revision to which clients have compacted. It is separate from the feed's compaction point because, as in
+    /// etcd, this revision itself can still be read and watched, so the feed must retain it.
     private let clientCompaction = Atomic<Int64>(0)
 
     let leaseNumbers: LeaseNumbers
@@ -26,22 +26,22 @@ final class V3Context: Sendable {
 
     var registry: Registry { keyspace.registry }
     var namespace: Namespace { keyspace.namespace }
-    /// The node as the only member of its cluster.
+    /// This node's member ID.
     let memberID: UInt64
-    /// What both ids are in headers that are written by hand.
+    /// The pre-encoded cluster ID and member ID fields, for `WireHeader`.
     let headerIDs: [UInt8]
 
-    /// A header with a revision of the store.
+    /// Returns a header with the given revision.
     func header(_ revision: Int64) -> EtcdResponseHeader {
         var header = localHeader()
         header.revision = keyspace.index(of: revision)
         return header
     }
 
-    /// A header with the revision of this moment.
+    /// Returns a header with the current revision.
     func header() -> EtcdResponseHeader { header(registry.revision) }
 
-    /// A header without a revision, as etcd's answers about the cluster have.
+    /// Returns a header without a revision, as in etcd's `Cluster` responses.
     func localHeader() -> EtcdResponseHeader {
         var header = EtcdResponseHeader()
         header.clusterID = keyspace.clusterID
@@ -52,22 +52,21 @@ final class V3Context: Sendable {
 
     // MARK: Leases
 
-    /// The store's ID for the lease that this tenant's clients know by a number.
+    /// Returns the store's ID for a lease number used by this tenant's clients.
     func leaseID(_ number: Int64) -> LeaseID { leaseNumbers.id(of: number) }
 
-    /// The keys that are bound to a lease of this tenant; none when it has no such lease.
+    /// Returns this tenant's keys that are attached to a lease. Empty if the tenant has no such lease.
     func keys(ofLease number: Int64) -> [[UInt8]] {
         registry.keys(of: leaseID(number)).filter { $0.namespace == namespace }.map(\.key)
     }
 
-    /// The number by which clients know a lease; 0 for none.
+    /// Returns the number that clients use for a lease, or 0 for no lease.
     func leaseNumber(_ id: LeaseID?) -> Int64 { id.map(leaseNumbers.number(of:)) ?? 0 }
 
-    // MARK: The past
+    // MARK: Revisions and compaction
 
-    /// The revision of the store that a client means, for reading the past. Throws `compacted` for what clients have
-    /// compacted and for numbers that this process never gave, and `futureRevision`. Whether the history is still
-    /// there, the store says.
+    /// Validates the revision of a historical read. Throws `compacted` if clients have compacted it or this node did
+    /// not issue it, or `futureRevision`. The store checks separately whether it still has the history.
     func past(_ number: Int64) throws(GRPCStatus) -> Int64 {
         let revision = try known(number)
         if revision < clientCompaction.load(ordering: .relaxed) { throw .compacted }
@@ -82,16 +81,16 @@ final class V3Context: Sendable {
         }
     }
 
-    /// The first revision of the store that can be watched from, when the feed has everything after `feedCompacted`.
-    /// Revision 0 has no events, so that a store which has forgotten nothing can be watched from it.
+    /// Returns the oldest revision that a watch can start from, given that the feed has everything after
+    /// `feedCompacted`. Revision 0 has no events, so the result is 0 if nothing was compacted.
     func firstWatchable(feedCompacted: Int64) -> Int64 {
         max(clientCompaction.load(ordering: .relaxed), feedCompacted == 0 ? 0 : feedCompacted &+ 1)
     }
 
-    /// Compacts through what a client names, which itself stays readable. Throws `compacted` and `futureRevision`.
+    /// Compacts the history before `number`, which itself stays readable. Throws `compacted` or `futureRevision`.
     ///
-    /// All tenants share one history, which only clients of the default one shorten: another's is compacted for that
-    /// tenant alone.
+    /// All tenants share one history, and only the default tenant's compaction discards it. Another tenant's compaction
+    /// only hides older revisions from that tenant.
     func compact(through number: Int64) throws(GRPCStatus) {
         let revision = try known(number)
         let counts = registry.counts()

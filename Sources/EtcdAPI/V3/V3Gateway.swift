@@ -5,18 +5,18 @@ import NIOCore
 import NIOPosix
 import SwiftProtobuf
 
-/// etcd's JSON gateway: the v3 services as `POST /v3/…`, bytes as base64, 64-bit numbers as text, fields named as in
-/// etcd's messages. `/v3beta/…` is the same, as in etcd 3.4.
+/// etcd's JSON gateway, which serves the v3 services at `POST /v3/…`. Bytes are base64, 64-bit numbers are strings, and
+/// fields have their protobuf names. `/v3beta/…` is an alias, as in etcd 3.4.
 ///
-/// It makes messages of the JSON and calls the methods of gRPC with them, whoever answers those.
+/// It converts JSON to protobuf and calls the gRPC methods, whether they are local or proxied.
 struct V3Gateway: Sendable {
-    /// A method, and what its messages are as JSON.
+    /// A gRPC method and the JSON conversions for its request and response.
     private struct Route: Sendable {
         let path: String
         let method: GRPCMethod
         let read: @Sendable ([UInt8]) throws(GRPCStatus) -> ByteBuffer
         let write: @Sendable (ByteBuffer) throws(GRPCStatus) -> [UInt8]
-        /// Whether the answer may be as far away as somebody else's unlocking.
+        /// Whether the call can block indefinitely, until another client releases a lock.
         let waits: Bool
     }
 
@@ -24,7 +24,7 @@ struct V3Gateway: Sendable {
     private let methods: [String: GRPCMethod]
     private var routes: [String: Route] = [:]
 
-    /// - Parameter grpc: what answers, or refuses.
+    /// - Parameter grpc: The methods to call.
     init(_ grpc: GRPCRoutes) {
         methods = grpc.methods
         addKeys()
@@ -106,7 +106,7 @@ struct V3Gateway: Sendable {
         add("election/proclaim", "Proclaim", of: election, EtcdProclaimRequest.self, EtcdHeaderResponse.self)
         add("election/leader", "Leader", of: election, EtcdLeaderRequest.self, EtcdLeaderResponse.self)
         add("election/observe", "Observe", of: election, EtcdLeaderRequest.self, EtcdLeaderResponse.self)
-        // Of a campaign only the leader is told.
+        // A resign request contains only the leader, so `EtcdProclaimRequest` can decode it.
         add("election/resign", "Resign", of: election, EtcdProclaimRequest.self, EtcdHeaderResponse.self)
     }
 
@@ -131,12 +131,14 @@ struct V3Gateway: Sendable {
             waits: waits)
     }
 
-    /// Whether a path is the gateway's to answer.
+    /// Whether a path belongs to the gateway.
     static func serves(_ path: [UInt8]) -> Bool { prefixes.contains { path.starts(with: $0.utf8) } }
 
+    /// Handles a gateway request.
+    ///
     /// - Parameters:
-    ///   - metadata: fields of the call, names in lower case.
-    ///   - arrival: the address of this node that the request came in on; nil when it is not known.
+    ///   - metadata: The call's metadata, with lowercase names.
+    ///   - arrival: The local address of the request's connection, or nil if unknown.
     func answer(
         _ path: String, method: String, body: [UInt8], metadata: [(name: String, value: String)] = [],
         arrival: EtcdAddress? = nil
@@ -205,10 +207,10 @@ struct V3Gateway: Sendable {
     }
 }
 
-/// Messages as the gateway reads and writes them.
+/// The gateway's JSON encoding of messages.
 enum GatewayJSON {
     static func read<Content: Message>(_ json: [UInt8]) throws(GRPCStatus) -> Content {
-        // No body is an empty message.
+        // An empty body is an empty message.
         guard !json.isEmpty else { return Content() }
         var options = JSONDecodingOptions()
         options.ignoreUnknownFields = true
@@ -229,7 +231,7 @@ enum GatewayJSON {
         }
     }
 
-    /// One message of a stream: a line.
+    /// Wraps one message of a stream as a line.
     static func result(_ message: [UInt8]) -> [UInt8] { Array("{\"result\":".utf8) + message + Array("}\n".utf8) }
 
     static func error(_ status: GRPCStatus) -> [UInt8] {
@@ -244,7 +246,7 @@ enum GatewayJSON {
 }
 
 extension GRPCStatus {
-    /// The HTTP status that etcd 3.4's gateway (grpc-gateway 1.9) gives.
+    /// The HTTP status that etcd 3.4's gateway (grpc-gateway 1.9) uses for this code.
     var gatewayStatus: Int {
         switch code {
         case .ok: 200

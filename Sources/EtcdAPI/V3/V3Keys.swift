@@ -3,12 +3,12 @@ import FoundationEssentials
 import RegistryStore
 
 extension KeyRange {
-    /// A range of keys as etcd's requests name it.
+    /// Creates a range from etcd's `key` and `range_end`.
     init(key: Data, end: Data) { self.init(key: Array(key), end: Array(end)) }
 }
 
 extension V3Context {
-    /// An entry as etcd shows it; a registration of another door with the value rendered for it.
+    /// Converts an entry to a `KeyValue`. A registration made through another API gets a rendered value.
     func keyValue(_ entry: Entry, withValue: Bool = true) -> EtcdKeyValue {
         var keyValue = EtcdKeyValue()
         keyValue.key = Data(entry.key)

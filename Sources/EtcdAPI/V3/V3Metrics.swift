@@ -1,22 +1,23 @@
 import Synchronization
 
-/// What the v3 services have done since the start, for `/metrics`.
+/// A snapshot of the v3 services' counters since startup, for `/metrics`.
 package struct EtcdV3Counters: Sendable, Equatable {
-    /// Watch streams and watches open now.
+    /// The number of open watch streams. `watchers` counts the watches in them.
     package var watchStreams = 0
     package var watchers = 0
     /// Events and responses that were sent to watches.
     package var watchEvents = 0
     package var watchResponses = 0
-    /// Watches that were refused at a bound.
+    /// Watches rejected because of a limit.
     package var watchersOverLimit = 0
-    /// Times that a watch was left behind because its stream took no more, or was made in the past.
+    /// How often a watch had to catch up, because its stream was not writable or it did not start at the current
+    /// revision.
     package var watchersBehind = 0
-    /// Watches that were cancelled because their place in the history is gone.
+    /// Watches cancelled because their position in the history was compacted.
     package var watchersCompacted = 0
-    /// Streams that were ended because the client did not read the answers to its requests.
+    /// Streams ended because the client did not read the responses to its requests.
     package var streamsUnread = 0
-    /// Transactions refused because each node would decide their comparisons alone.
+    /// Transactions rejected because each gossip node would evaluate the comparisons independently.
     package var locksRefused = 0
 
     package init() {}
@@ -34,7 +35,7 @@ package struct EtcdV3Counters: Sendable, Equatable {
     }
 }
 
-/// The counters while they are counted.
+/// The live v3 counters.
 final class V3Metrics: Sendable {
     private let counters = Mutex(EtcdV3Counters())
 

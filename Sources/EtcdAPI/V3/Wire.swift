@@ -1,12 +1,13 @@
 import NIOCore
 import RegistryStore
 
-/// Protocol buffers written by hand, for the messages that are sent most: no message objects, one buffer.
+/// Hand-written protobuf encoding for the most frequent messages, which avoids message objects and uses one buffer.
 ///
-/// Fields with zero or nothing in them are left out, as proto3 has it.
+/// Fields that are zero or empty are omitted, as in proto3.
 extension ByteBuffer {
     mutating func writeVarint(_ value: UInt64) {
-        // Octet by octet into the buffer would cost ten times as much, and the ids in each header have ten.
+        // Writing byte by byte to the buffer would cost ten times as much, and the IDs in each header are ten bytes
+        // long.
         writeWithOutputRawSpan(minimumWritableBytes: 10) { octets in
             var rest = value
             while rest > 0x7f {
@@ -17,7 +18,8 @@ extension ByteBuffer {
         }
     }
 
-    /// Nil, and nothing of use left, for what is longer than nine octets, as only numbers below zero are, or cut.
+    /// Reads a varint. Returns nil if it is truncated or longer than nine bytes, as only negative numbers are. The
+    /// reader index is then unspecified.
     mutating func readVarint() -> UInt64? {
         var value: UInt64 = 0
         for shift in stride(from: UInt64(0), to: 63, by: 7) {
@@ -45,14 +47,14 @@ extension ByteBuffer {
         writeBytes(bytes)
     }
 
-    /// The tag and the length of a message that follows.
+    /// Writes the tag and length of an embedded message.
     mutating func writeMessageStart(_ number: UInt64, bytes: Int) {
         writeVarint(number << 3 | 2)
         writeVarint(UInt64(bytes))
     }
 }
 
-/// Lengths of what is written above.
+/// The encoded sizes of protobuf fields.
 enum WireSize {
     static func varint(_ value: UInt64) -> Int { (70 - max(1, value).leadingZeroBitCount) / 7 }
 
@@ -69,9 +71,9 @@ enum WireSize {
     }
 }
 
-/// etcd's `ResponseHeader` as bytes.
+/// A hand-encoded `ResponseHeader`.
 struct WireHeader {
-    /// The fields that are the same in all of a node's headers.
+    /// The encoded cluster ID and member ID, which are the same in all of a node's headers.
     let ids: [UInt8]
     let revision: Int64
 
@@ -86,7 +88,7 @@ struct WireHeader {
         ids.count + WireSize.field(3, revision) + WireSize.field(4, V3Context.raftTerm)
     }
 
-    /// Writes the header as field 1, which it is in every response.
+    /// Writes the header as field 1, its field number in every response.
     func write(into buffer: inout ByteBuffer) {
         buffer.writeMessageStart(1, bytes: bytes)
         buffer.writeBytes(ids)
@@ -95,7 +97,7 @@ struct WireHeader {
     }
 }
 
-/// etcd's `KeyValue` as bytes.
+/// A hand-encoded `KeyValue`.
 struct WireKeyValue {
     let key: [UInt8]
     var createRevision: Int64 = 0
@@ -125,7 +127,7 @@ extension V3Context {
         WireHeader(ids: headerIDs, revision: keyspace.index(of: revision))
     }
 
-    /// An entry as etcd shows it, to be written.
+    /// Converts an entry to a `WireKeyValue`.
     func wireKeyValue(_ entry: Entry, withValue: Bool = true) -> WireKeyValue {
         WireKeyValue(
             key: entry.key, createRevision: keyspace.index(of: entry.createRevision),

@@ -3,7 +3,7 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// etcd's `PutRequest` with its bytes as the store takes them.
+/// A decoded `PutRequest`, with the key and value as the byte arrays that the store takes.
 struct WirePut {
     private(set) var key: [UInt8] = []
     private(set) var value: [UInt8] = []
@@ -23,7 +23,7 @@ struct WirePut {
         ignoreLease = request.ignoreLease
     }
 
-    /// Reads a request without a message object. What is out of the ordinary is left to SwiftProtobuf.
+    /// Decodes a request by hand. Falls back to SwiftProtobuf for unknown fields or unusual encodings.
     static func read(_ buffer: ByteBuffer) throws(GRPCStatus) -> WirePut {
         var put = WirePut()
         var rest = buffer

@@ -1,6 +1,7 @@
 import Synchronization
 
-/// How far the table has come, and who waits for it. At most `waitersMax` wait; who comes then does not.
+/// Tracks the revision that the mirror has reached, and lets tasks wait for one. Beyond `waitersMax` waiters, `wait`
+/// returns false immediately.
 final class AppliedRevision: Sendable {
     fileprivate struct State {
         var revision: Int64 = 0
@@ -13,7 +14,8 @@ final class AppliedRevision: Sendable {
 
     var revision: Int64 { state.withLock { $0.revision } }
 
-    /// Notes that the table shows everything up to a revision. It goes back with another history.
+    /// Records that the mirror has everything up to `revision`. The revision can decrease if the cluster was restored
+    /// or replaced.
     func advance(to revision: Int64) {
         let ready = state.withLock { state in
             state.revision = revision
@@ -22,13 +24,13 @@ final class AppliedRevision: Sendable {
         for waiter in ready { waiter.resume(returning: true) }
     }
 
-    /// Ends waits whose time is over, in monotonic milliseconds.
+    /// Fails the waits whose deadline has passed. `now` is in monotonic milliseconds.
     func expire(now: Int64) {
         let late = state.withLock { state in state.take { _, until in until <= now } }
         for waiter in late { waiter.resume(returning: false) }
     }
 
-    /// Whether the table came to a revision in time.
+    /// Waits until the mirror reaches `revision`. Returns false on timeout.
     func wait(for revision: Int64, until deadline: Int64) async -> Bool {
         await withCheckedContinuation { continuation in
             let answer: Bool? = state.withLock { state in

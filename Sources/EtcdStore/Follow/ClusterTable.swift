@@ -1,26 +1,26 @@
 import RegistryStore
 
-/// Brings what the follower hears into this node's registry, the only thing that changes it.
+/// Applies the follower's lists and events to this node's registry. Nothing else modifies the mirrored keys.
 struct ClusterTable: Sendable {
     let registry: Registry
     let keys: ClusterKeys
 
-    /// What a call did.
+    /// The result of an update.
     struct Outcome {
         var newLeases: [LeaseID] = []
-        /// Keys that had no room or passed a limit.
+        /// The number of keys skipped because of a size or capacity limit.
         var refused = 0
-        /// Changes made.
+        /// The number of changes applied.
         var changed = 0
     }
 
-    /// Everything of a namespace that is followed.
+    /// Returns all mirrored entries of a namespace.
     private func entries(_ namespace: Namespace) -> [Entry] {
         let followed = namespace == .default ? keys.range : .all
         return registry.range(namespace: namespace, lower: followed.lower, upper: followed.upper).entries
     }
 
-    /// Applies events of one revision. Those that the table has already are dropped: some versions repeat them.
+    /// Applies the events of one revision. Duplicates are dropped, because some etcd versions repeat events.
     func apply(_ batch: FollowerCore.Batch) -> Outcome {
         var news: [Namespace: [MirrorChange]] = [:]
         for change in batch.changes {
@@ -36,15 +36,15 @@ struct ClusterTable: Sendable {
         return mirror(news, revision: batch.revision, restarts: false)
     }
 
-    /// Makes the content what a list says, as one change.
+    /// Replaces the registry's content with a list, in one batch.
     func replace(_ values: [MirroredValue], revision: Int64, restarts: Bool) -> Outcome {
         let changes = differences(to: values) { _ in true }
         return mirror(changes, revision: revision, restarts: restarts)
     }
 
-    /// Makes good what a list of an earlier revision shows to have been missed.
+    /// Applies the changes that an audit list shows the watch to have missed.
     ///
-    /// What came later than the list stays: puts above its revision, and deletions since it began.
+    /// Changes newer than the list are preserved: puts above its revision, and deletions since it started.
     func repair(_ values: [MirroredValue], revision: Int64, deletedSince: [[UInt8]: Int64]) -> Outcome {
         var deletions: [Namespace: [[UInt8]: Int64]] = [:]
         for (key, revision) in deletedSince {
@@ -82,14 +82,14 @@ struct ClusterTable: Sendable {
         }
     }
 
-    /// One key that is not the same here and in a list.
+    /// A key that differs between the registry and a list.
     private enum Difference {
         case missing(Namespace, MirroredValue)
         case different(Entry, MirroredValue)
         case surplus(Entry)
     }
 
-    /// What makes the entries into `values`, by namespace.
+    /// Returns the changes, by namespace, that make the registry match `values`.
     private func differences(
         to values: [MirroredValue], where counts: (Difference) -> Bool
     ) -> [Namespace: [MirrorChange]] {
@@ -103,7 +103,7 @@ struct ClusterTable: Sendable {
         var changes: [Namespace: [MirrorChange]] = [:]
         for namespace in Set(wanted.keys).union(registry.namespaces()) {
             var values = wanted[namespace] ?? []
-            // Keys in their order there need not be so here.
+            // The cluster's key order can differ from the registry's after mapping.
             if namespace != .default { values.sort { $0.key.lexicographicallyPrecedes($1.key) } }
             let found = difference(to: values, of: namespace, where: counts)
             if !found.isEmpty { changes[namespace] = found }
@@ -111,8 +111,8 @@ struct ClusterTable: Sendable {
         return changes
     }
 
-    /// What makes the entries into `values`, both in key order: removals first, then puts in the order in which the
-    /// cluster took them, so that every node comes to the same names.
+    /// Returns the changes that make a namespace match `values`, which must be in key order. Removals come first, then
+    /// puts in revision order, so that every node assigns the same names.
     private func difference(
         to values: [MirroredValue], of namespace: Namespace, where counts: (Difference) -> Bool
     ) -> [MirrorChange] {

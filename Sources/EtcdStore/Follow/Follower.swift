@@ -4,7 +4,7 @@ import Logging
 import RegistryStore
 import Synchronization
 
-/// Carries out what `FollowerCore` decides: makes calls, reads the watch, brings changes into the table.
+/// Performs the effects of `FollowerCore`: makes the calls, reads the watch and applies changes to the registry.
 actor Follower {
     private var core: FollowerCore
     private let endpoints: [EtcdStoreConfiguration.Endpoint]
@@ -18,13 +18,13 @@ actor Follower {
     private let staleAnswerSeconds: UInt32
     private var random = SystemRandomNumberGenerator()
     private var watch: GRPCClientStream?
-    /// What was begun and waits for its task; few at a time, since each is an answer to one effect.
+    /// Jobs waiting to be started. The queue stays short, because each job comes from one effect.
     private let jobs: AsyncStream<Job>
     private let newJobs: AsyncStream<Job>.Continuation
-    /// What others may ask without waiting.
+    /// The follower's status, readable without an actor hop.
     private let facts: Mutex<FollowerFacts>
 
-    /// A page may take so long; with `hasleader` a member without one refuses at once.
+    /// The timeout for one page. Because of `hasleader`, a member with no leader fails immediately.
     private static let pageTimeout: Duration = .seconds(10)
     private static let tickTime: Duration = .milliseconds(250)
 
@@ -60,7 +60,7 @@ actor Follower {
 
     nonisolated var currentFacts: FollowerFacts { facts.withLock { $0 } }
 
-    /// Follows the cluster until the task is cancelled.
+    /// Mirrors the cluster until the task is cancelled.
     func run() async {
         handle(.start)
         await withDiscardingTaskGroup { group in
@@ -147,12 +147,12 @@ actor Follower {
     private func perform(_ job: Job) async {
         switch job {
         case .tick(let milliseconds):
-            // Cancelled: the time has come anyhow.
+            // Cancellation just ends the sleep early.
             try? await Task.sleep(for: .milliseconds(milliseconds))
             handle(.tick)
         case .close(let client): await client.close()
         case .send(let request, let stream):
-            // When it cannot be sent, the stream's reader hears why.
+            // If the send fails, the stream's reader gets the error.
             try? await stream.send(request)
         case .connect(let endpoint, let epoch): await connect(to: endpoints[endpoint], epoch: epoch)
         case .list(let request, let isAudit, let epoch): await list(request, isAudit: isAudit, epoch: epoch)
@@ -180,8 +180,8 @@ actor Follower {
         }
     }
 
-    /// Reads a watch to its end. The next message is read when this one is in the table: a long answer waits in the
-    /// cluster, not here.
+    /// Reads a watch until it ends. Each message is applied before the next is read, so any backlog stays in the
+    /// cluster.
     private func follow(_ create: EtcdWatchCreateRequest, epoch: Int) async {
         do throws(GRPCStatus) {
             let stream = try connection.stream("/etcdserverpb.Watch/Watch").call
@@ -199,11 +199,11 @@ actor Follower {
         }
     }
 
-    // MARK: Telling
+    // MARK: Status and logging
 
     private func updateFacts() {
         let isLive = core.isLive
-        // Before the facts: who reads that there is content answers from it.
+        // Set the TTL limit before publishing the status, because readers start serving as soon as they see content.
         table.registry.deadlines.answerSecondsMax = core.isCurrent ? .max : staleAnswerSeconds
         let now = clock.monotonicMilliseconds()
         facts.withLock { facts in
@@ -222,7 +222,7 @@ actor Follower {
             facts.withLock { $0.problem = nil }
             logger.info("watching the etcd cluster", metadata: ["server": "\(endpoints[core.endpoint])"])
         case .lost(let reason, let pause):
-            // Our own end cuts the streams as well.
+            // Shutting down also closes the streams, which is not a loss.
             guard !Task.isCancelled else { return }
             counters.losses.count()
             facts.withLock { $0.problem = reason }
@@ -248,14 +248,14 @@ actor Follower {
     }
 }
 
-/// What is known of the follower at a moment.
+/// A snapshot of the follower's status.
 struct FollowerFacts: Sendable {
     var phase = FollowerCore.Phase.idle.rawValue
     var hasContent = false
     var position: Int64 = 0
     var clusterID: UInt64 = 0
     var endpoint = ""
-    /// Monotonic milliseconds; nil while live.
+    /// When the mirror went out of sync, in monotonic milliseconds, or nil while it is in sync.
     var staleSince: Int64?
     var problem: String?
 }

@@ -4,7 +4,7 @@ import GRPC
 import RegistryStore
 
 extension FollowerCore {
-    /// A list that comes in pages, all at the revision of the first.
+    /// A paginated list in progress. All pages are read at the first page's revision.
     struct Listing {
         var values: [MirroredValue] = []
         var bytes = 0
@@ -12,11 +12,11 @@ extension FollowerCore {
         var revision: Int64 = 0
         var isSerializable = false
         var isAudit = false
-        /// The key that the next page begins with.
+        /// The first key of the next page.
         var next: Data
-        /// When the last page came; nil before.
+        /// When the last page arrived, or nil until then.
         var completedAt: Int64?
-        /// Keys that were deleted while an audit went on, with the revision.
+        /// The keys deleted during an audit, with the revision of each deletion.
         var deletions: [[UInt8]: Int64] = [:]
     }
 
@@ -42,7 +42,7 @@ extension FollowerCore {
         _ page: EtcdRangeResponse, isAudit: Bool, now: Int64, random: inout some RandomNumberGenerator
     ) -> [Effect] {
         guard var listing, listing.isAudit == isAudit, listing.completedAt == nil else { return [] }
-        // A member of another cluster may answer a later page, or the first of an audit.
+        // A later page, or an audit's first page, may come from a member of a different cluster.
         if listing.revision != 0 || isAudit, isForeign(page.header) {
             historyChanged = true
             return [.note(.historyChanged("the cluster ID changed to \(page.header.clusterID)"))]
@@ -75,7 +75,7 @@ extension FollowerCore {
             effects.append(.note(.historyChanged("the cluster ID changed from \(clusterID) to \(header.clusterID)")))
             historyChanged = true
         } else if hasContent, listing.revision < position {
-            // A linearizable list is not behind: this is another history, say a restored backup.
+            // A linearizable list is never stale, so the history has changed, for example through a restore.
             let text = "the revision went back from \(position) to \(listing.revision)"
             effects.append(.note(.historyChanged(text)))
             historyChanged = true
@@ -93,7 +93,7 @@ extension FollowerCore {
     ) -> [Effect] {
         guard let listing, listing.isAudit == isAudit else { return [] }
         if status.code == .resourceExhausted, pageLimit > 1 {
-            // The page was too long for one message.
+            // The page was too large for one message.
             pageLimit /= 2
             return [.list(request(for: listing), isAudit: isAudit, epoch: epoch)]
         }
@@ -103,7 +103,7 @@ extension FollowerCore {
             return [.note(.auditFailed("\(status)"))]
         }
         if status.code == .outOfRange {
-            // The revision of the first page was compacted meanwhile.
+            // The first page's revision was compacted in the meantime.
             return [.note(.listsAnew("\(status)"))] + startList(now: now)
         }
         return fail(status, now: now, random: &random)
@@ -116,7 +116,7 @@ extension FollowerCore {
         nextAudit = now + timings.audit + Int64.random(in: -tenth...tenth, using: &random)
     }
 
-    /// Lists everything again from time to time, beside the watch: some versions of etcd lose events on compaction.
+    /// Periodically lists all keys while the watch runs, because some etcd versions lose events on compaction.
     mutating func audit(now: Int64, random: inout some RandomNumberGenerator) -> [Effect] {
         guard let listing else {
             guard now >= nextAudit else { return [] }

@@ -4,11 +4,12 @@ import FoundationEssentials
 import GRPC
 import RegistryStore
 
-/// Follows the keys of an etcd cluster below one prefix: connect, list, watch, and back off when something fails.
+/// The state machine that mirrors an etcd cluster's keys under one prefix: connect, list, watch, and back off on
+/// failure.
 ///
-/// A pure state machine: what happened, the time and chance go in, what to do comes out. Inputs carry the epoch of the
-/// effect that asked for them; those of an older epoch are late and ignored. What was listed stays in use across all of
-/// it.
+/// It performs no I/O. It takes inputs, the time and a random number generator, and returns effects. Each input carries
+/// the epoch of the effect that caused it, and inputs from older epochs are ignored. The last listed content stays in
+/// use in every phase.
 struct FollowerCore {
     enum Phase: String, Sendable {
         case idle, connecting, listing, opening, watching, backingOff
@@ -17,7 +18,7 @@ struct FollowerCore {
     enum Input {
         case start
         case connected(epoch: Int)
-        /// The connection or the watch ended, or could not be made.
+        /// The connection or the watch failed or could not be established.
         case failed(GRPCStatus, epoch: Int)
         case page(EtcdRangeResponse, isAudit: Bool, epoch: Int)
         case listFailed(GRPCStatus, isAudit: Bool, epoch: Int)
@@ -27,21 +28,23 @@ struct FollowerCore {
     }
 
     enum Effect {
-        /// Connects to the endpoint of this number and authenticates.
+        /// Connects to the endpoint at this index and authenticates.
         case connect(endpoint: Int, epoch: Int)
         case disconnect
-        /// The token is not taken any more.
+        /// Discards the token, which the cluster has rejected.
         case forgetToken
         case list(EtcdRangeRequest, isAudit: Bool, epoch: Int)
         case watch(EtcdWatchCreateRequest, epoch: Int)
         case endWatch
         case askProgress
-        /// The whole content. `restarts`: another history than before, or the first.
+        /// Replaces the whole content. `restarts` is true for the first list and after the cluster's history has
+        /// changed.
         case replace([MirroredValue], revision: Int64, restarts: Bool)
         case apply([Batch])
-        /// A list to compare with the table: what differs was missed, but for keys that were deleted since.
+        /// Compares an audit list with the registry and repairs the differences, except for keys deleted since the list
+        /// started.
         case repair([MirroredValue], revision: Int64, deletedSince: [[UInt8]: Int64])
-        /// A tick is wanted after so many milliseconds.
+        /// Requests a `tick` after this delay.
         case wake(milliseconds: Int64)
         case note(Note)
     }
@@ -52,13 +55,13 @@ struct FollowerCore {
         let changes: [MirrorChange]
     }
 
-    /// What is worth a log line or a count.
+    /// An event to log or count.
     enum Note: Equatable {
         case live
         case lost(String, retryMilliseconds: Int64)
         case compacted(Int64)
         case listsAnew(String)
-        /// Loud: the cluster is not the one, or not in the state, that it was.
+        /// The cluster was replaced or restored to an earlier state. Logged as critical.
         case historyChanged(String)
         case staleList
         case auditFailed(String)
@@ -68,14 +71,14 @@ struct FollowerCore {
     let endpoints: Int
     let range: KeyRange
     let timings: FollowerTimings
-    /// Of a list.
+    /// The limits on the size of a list.
     var keysMax = Int.max
     var bytesMax = Int.max
 
     private(set) var phase = Phase.idle
     private(set) var epoch = 0
     private(set) var endpoint: Int
-    /// The last revision whose events are all in the table.
+    /// The last revision whose events have all been applied.
     private(set) var position: Int64 = 0
     private(set) var hasContent = false
     private(set) var clusterID: UInt64 = 0
@@ -84,24 +87,25 @@ struct FollowerCore {
     var startedAt: Int64 = 0
     private var pauses: RetryPauses
     private var wakeAt: Int64 = 0
-    /// The content must be listed before the next watch.
+    /// Whether a list is required before the next watch.
     var needsList = true
-    /// The next list belongs to another history than the table.
+    /// Whether the next list belongs to a different history than the mirrored content.
     var historyChanged = false
     var listing: Listing?
     var pageLimit: Int64 = 1000
-    /// The watch begins where a list of the same connection ended, so its member knows that revision.
+    /// Whether the watch continues from a list on the same connection, so that the member is known to have that
+    /// revision.
     private var isConfirmed = false
-    /// The last list is what one member had without a quorum, and may be old.
+    /// Whether the last list was read from one member without a quorum, and may be stale.
     var isOfOneMember = false
     private var watchSince: Int64 = 0
     private var lastMessage: Int64 = 0
     private var nextProgress: Int64 = 0
     var nextAudit: Int64 = 0
-    /// Fragments of an answer that is not whole yet.
+    /// The events of a fragmented response that is not complete yet.
     private var fragments: [EtcdEvent] = []
 
-    /// More events than an answer may have before the follower prefers a list.
+    /// The maximum number of events in one response. Above it, the follower lists again instead.
     static let fragmentEventsMax = 200_000
 
     init(endpoints: Int, firstEndpoint: Int = 0, range: KeyRange, timings: FollowerTimings = .init()) {
@@ -113,11 +117,11 @@ struct FollowerCore {
             first: timings.backoffMin, longest: timings.backoffMax, goodUse: timings.goodWatch)
     }
 
-    /// Whether the table follows the cluster right now.
+    /// Whether the watch is running.
     var isLive: Bool { phase == .watching }
 
-    /// Whether the table is as the cluster is, or was a moment ago: also between a list and the watch that goes on from
-    /// it, when a node that has just started answers already.
+    /// Whether the mirror is up to date. This includes the moment between a list and its watch, when a node that has
+    /// just started is already serving.
     var isCurrent: Bool { isLive || phase == .opening && isConfirmed && !isOfOneMember }
 
     mutating func handle(
@@ -158,7 +162,7 @@ struct FollowerCore {
         return [.connect(endpoint: endpoint, epoch: epoch)]
     }
 
-    /// Gives the connection up; the next try is at the next endpoint, after a pause.
+    /// Drops the connection and schedules an attempt at the next endpoint after a backoff.
     mutating func fail(
         _ status: GRPCStatus, now: Int64, random: inout some RandomNumberGenerator
     ) -> [Effect] {
@@ -227,8 +231,8 @@ struct FollowerCore {
         return effects
     }
 
-    /// Why the cluster may not be in the state it was; nil when it may. Numbers that went back may also be those of a
-    /// member that is behind, which a list tells apart.
+    /// Returns a reason to suspect that the cluster's history has changed, or nil. A lower revision or term can also
+    /// come from a lagging member, which a list then distinguishes.
     private mutating func doubt(about header: EtcdResponseHeader) -> String? {
         if clusterID != 0, header.clusterID != clusterID {
             historyChanged = true
@@ -248,7 +252,7 @@ struct FollowerCore {
         [.note(historyChanged ? .historyChanged(reason) : .listsAnew(reason))] + restartList(now: now)
     }
 
-    /// Lists on the connection there is, and watches from there.
+    /// Lists again on the current connection, and then watches from that revision.
     mutating func restartList(now: Int64) -> [Effect] {
         epoch += 1
         needsList = true
@@ -256,7 +260,7 @@ struct FollowerCore {
         return [.endWatch] + startList(now: now)
     }
 
-    /// The events by revision, without those that are in the table already.
+    /// Groups events by revision, dropping those that were already applied.
     private mutating func batches(of events: [EtcdEvent]) -> [Batch] {
         var batches: [Batch] = []
         var changes: [MirrorChange] = []
@@ -267,7 +271,7 @@ struct FollowerCore {
         }
         for event in events where event.kv.modRevision > position {
             if event.kv.modRevision != revision {
-                // Revisions never go back within a watch; what does is a repetition.
+                // Revisions never decrease within a watch, so a lower one is a duplicate.
                 guard event.kv.modRevision > revision else { continue }
                 close()
                 revision = event.kv.modRevision
@@ -296,7 +300,7 @@ struct FollowerCore {
         historyChanged = false
     }
 
-    /// Whether a header comes from another cluster than the one that was followed.
+    /// Whether a header comes from a different cluster than the mirrored one.
     func isForeign(_ header: EtcdResponseHeader) -> Bool { clusterID != 0 && header.clusterID != clusterID }
 
     mutating func enterListing() { phase = .listing }

@@ -1,22 +1,22 @@
-/// How long the follower waits for what, in milliseconds.
+/// The follower's timeouts and intervals, in milliseconds.
 package struct FollowerTimings: Sendable {
-    /// Cold and without a quorum for so long: a list of one member's own state will do.
+    /// How long a starting node waits for a quorum before it accepts a serializable list from one member.
     package var coldSerializable: Int64 = 10_000
-    /// A watch that was asked for must be there after so long.
+    /// The timeout for creating a watch.
     package var watchCreation: Int64 = 5_000
-    /// Between two questions whether the watch is alive.
+    /// The interval between progress requests, which check that the watch is alive.
     package var progress: Int64 = 15_000
-    /// A watch without any message for so long is dead.
+    /// The time without any message after which a watch is considered dead.
     package var silence: Int64 = 45_000
-    /// Between two lists that are compared with the table, give or take a tenth.
+    /// The interval between audits, with 10% jitter.
     package var audit: Int64 = 600_000
-    /// Between the end of such a list and the comparison: what is on its way is no fault.
+    /// The delay between an audit's list and its comparison, so that in-flight events are not counted as missed.
     package var auditGrace: Int64 = 1_000
-    /// The first and the longest pause before another try; each is chosen at random below the bound, which grows by
-    /// 1.6.
+    /// The initial backoff limit. Each delay is random below the limit, which grows by a factor of 1.6 up to
+    /// `backoffMax`.
     package var backoffMin: Int64 = 50
     package var backoffMax: Int64 = 5_000
-    /// A watch that lasted so long makes the next pause short again.
+    /// How long a watch must last to reset the backoff.
     package var goodWatch: Int64 = 30_000
 
     package init() {}

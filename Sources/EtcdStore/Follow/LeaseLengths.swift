@@ -4,10 +4,10 @@ import GRPC
 import RegistryStore
 import Synchronization
 
-/// Asks the cluster once for the length of each lease that the table has met: answers may not be cached for longer than
-/// it. In the background and slowly; until an answer comes the record's own TTL holds.
+/// Fetches the length of each mirrored lease once, because a DNS answer must not be cached for longer than its lease.
+/// Requests are rate-limited and run in the background. Until the response arrives, the record's own TTL applies.
 ///
-/// Holds at most one place per lease of the table: who is in the queue is not put there again.
+/// A lease is queued at most once.
 final class LeaseLengths: Sendable {
     private struct State {
         var queue = Deque<LeaseID>()
@@ -19,7 +19,7 @@ final class LeaseLengths: Sendable {
     private let counters: StoreCounters
     private let state = Mutex(State())
 
-    /// 50 questions a second.
+    /// Limits the rate to 50 requests per second.
     private static let pause: Duration = .milliseconds(20)
     private static let pauseAfterFailure: Duration = .seconds(1)
 
@@ -46,11 +46,11 @@ final class LeaseLengths: Sendable {
         }
     }
 
-    /// Asks until the task is cancelled.
+    /// Processes the queue until the task is cancelled.
     func run() async {
         while (try? await Task.sleep(for: Self.pause)) != nil {
             guard connection.isConnected, let lease = next() else { continue }
-            // Gone meanwhile, or known from its grant or its renewal.
+            // Skip leases that are gone, or whose length is known from a grant or renewal.
             guard registry.hasLease(lease), registry.lease(lease) == nil else { continue }
             do throws(GRPCStatus) {
                 try await ask(lease)
@@ -67,14 +67,14 @@ final class LeaseLengths: Sendable {
         request.id = lease.rawValue
         let answer: EtcdLeaseTimeToLiveResponse = try await connection.call(
             "/etcdserverpb.Lease/LeaseTimeToLive", request, timeout: .seconds(3))
-        // -1: it has ended, and its keys will go.
+        // A TTL of -1 means that the lease has expired and its keys will be deleted.
         guard answer.ttl >= 0 else { return }
         registry.setMirroredLease(lease, seconds: answer.ttl, of: answer.grantedTtl)
     }
 }
 
 extension Registry {
-    /// Notes seconds as the cluster tells them; absurd ones are left out.
+    /// Records a lease's remaining and granted seconds as reported by the cluster. Values that overflow are ignored.
     func setMirroredLease(_ lease: LeaseID, seconds: Int64, of granted: Int64) {
         let (left, overflow) = seconds.multipliedReportingOverflow(by: 1000)
         let (length, tooLong) = max(granted, seconds).multipliedReportingOverflow(by: 1000)

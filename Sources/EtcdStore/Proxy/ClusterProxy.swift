@@ -3,24 +3,24 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// etcd's v3 services, passed on to the cluster: requests, answers and refusals go through as the bytes they are.
+/// Proxies the v3 services to the etcd cluster. Requests, responses and errors pass through unchanged.
 ///
-/// What a client calls is answered by the cluster, never from this node's copy: revisions, leases, transactions and
-/// locks are the cluster's own. While no member can be reached, calls end with `Unavailable`.
+/// Calls are never served from this node's mirror, so revisions, leases, transactions and locks are the cluster's own.
+/// While no member is reachable, calls fail with `Unavailable`.
 ///
-/// The client's own token goes with its calls. The credentials of the store are not lent: who has none gets what the
-/// cluster gives to everybody, else each client of this port would have the rights of this node.
+/// The client's own token is forwarded. The store's credentials are never used, because every client of this port would
+/// then have this node's permissions.
 struct ClusterProxy: Sendable {
     let link: ProxyLink
     let write: ProxiedWrite
     let counters: StoreCounters
-    /// Waits, for a bounded time, until the copy shows a revision.
+    /// Waits, with a timeout, until the mirror reaches a revision.
     let show: @Sendable (Int64) async -> Void
 
-    /// Fields of a client's call that etcd reads.
+    /// The client metadata that is forwarded to etcd.
     private static let passedFields = ["token", "authorization", "hasleader", "client-api-version"]
 
-    /// Methods with one answer, by service. What the cluster does not know it refuses itself.
+    /// The unary methods, by service. The cluster rejects any that it does not implement.
     private static let unary: [String: [String]] = [
         "etcdserverpb.KV": ["Range", "Put", "DeleteRange", "Txn", "Compact"],
         "etcdserverpb.Lease": ["LeaseGrant", "LeaseRevoke", "LeaseTimeToLive", "LeaseLeases"],
@@ -37,7 +37,7 @@ struct ClusterProxy: Sendable {
         "v3electionpb.Election": ["Campaign", "Proclaim", "Leader", "Resign"],
     ]
 
-    /// Methods with messages both ways, or many answers.
+    /// The streaming methods, by service.
     private static let streaming: [String: [String]] = [
         "etcdserverpb.Watch": ["Watch"], "etcdserverpb.Lease": ["LeaseKeepAlive"],
         "etcdserverpb.Maintenance": ["Snapshot"], "v3electionpb.Election": ["Observe"],
@@ -59,7 +59,7 @@ struct ClusterProxy: Sendable {
                     })
             }
         }
-        // About this node, not about the cluster.
+        // The health check reports on this node, not on the cluster.
         routes.add(
             service: "grpc.health.v1.Health", "Check",
             .immediate { _, _ throws(GRPCStatus) in

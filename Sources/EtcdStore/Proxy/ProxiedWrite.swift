@@ -3,14 +3,15 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// What a write that is passed on means for this node's copy: up to which revision it must come before the writer is
-/// answered, so that names are as he was told. Writes beside the followed keys, or without an effect, need no waiting.
+/// Determines the revision that the mirror must reach before a proxied write is acknowledged, so that DNS answers
+/// reflect the write. Writes outside the mirrored keys, or without an effect, do not wait.
 struct ProxiedWrite {
     let keys: ClusterKeys
     let registry: Registry
 
-    /// Looks at a request before it goes out, and returns how its answer is to be looked at; nil for what writes
-    /// nothing of the copy. What cannot be read is for the cluster to refuse.
+    /// Inspects a request before it is sent, and returns a function that extracts the revision to wait for from the
+    /// response. Returns nil if the request does not write mirrored keys, or is malformed, which the cluster then
+    /// rejects.
     func begin(_ path: String, _ request: ByteBuffer) -> ((_ answer: ByteBuffer) -> Int64?)? {
         do throws(GRPCStatus) {
             switch path {
@@ -33,7 +34,7 @@ struct ProxiedWrite {
         }
     }
 
-    /// Whether a delete takes keys of the copy, as far as the copy knows.
+    /// Whether a delete matches any key currently in the mirror.
     private func takes(_ delete: EtcdDeleteRangeRequest) -> Bool {
         let range = KeyRange(key: Array(delete.key), end: Array(delete.rangeEnd))
         guard !delete.rangeEnd.isEmpty else {
@@ -55,7 +56,7 @@ struct ProxiedWrite {
     }
 
     private func effect(of txn: EtcdTxnRequest, _ answer: ByteBuffer) -> Int64? {
-        // The conditions choose what was written; only where both ways write can the answer go unread.
+        // The response must be decoded to learn which branch ran.
         guard let answer: EtcdTxnResponse = try? ClusterConnection.message(in: answer) else { return nil }
         return hasEffect(txn, answer) ? answer.header.revision : nil
     }
@@ -71,7 +72,7 @@ struct ProxiedWrite {
         }
     }
 
-    /// The revision in the header of an answer, whatever else is in it: the header is field 1 of all, and comes first.
+    /// Returns the revision in the header of any response. The header is always field 1 and is encoded first.
     static func revision(in answer: ByteBuffer) -> Int64? {
         var answer = answer
         guard answer.readInteger(as: UInt8.self) == 0x0A, let length = answer.readVarint(),
@@ -82,7 +83,7 @@ struct ProxiedWrite {
 }
 
 extension ByteBuffer {
-    /// A whole number of protocol buffers.
+    /// Reads a protobuf varint.
     fileprivate mutating func readVarint() -> UInt64? {
         var value: UInt64 = 0
         for shift in stride(from: UInt64(0), to: 64, by: 7) {

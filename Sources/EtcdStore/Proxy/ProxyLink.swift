@@ -2,17 +2,17 @@ import GRPC
 import RegistryStore
 import Synchronization
 
-/// The connection to the cluster that the calls of clients share. Apart from the follower's: what clients do, and a
-/// member that still answers some of their calls, is nothing to the copy.
+/// The connection to the cluster that proxied calls share. It is separate from the follower's, so that client traffic
+/// cannot affect the mirror.
 ///
-/// It goes to the member that the follower is content with, else to any that takes connections, and moves when the
-/// follower has found a better one: who is left with a member outside the quorum would wait for nothing.
+/// It prefers the member that the follower is in sync with, and otherwise uses any member that accepts connections. It
+/// moves when the follower moves, because clients would hang on a member that has lost its quorum.
 final class ProxyLink: Sendable {
     private enum Phase {
-        /// A try that callers wait for.
+        /// A connection attempt is in progress, and these callers are waiting for it.
         case connecting([Promise<Result<GRPCClient, GRPCStatus>>])
         case connected(GRPCClient, epoch: Int)
-        /// The last try failed. Callers hear so at once, while it is tried again.
+        /// The last attempt failed. Callers fail immediately while the link retries.
         case away(GRPCStatus)
     }
 
@@ -28,19 +28,20 @@ final class ProxyLink: Sendable {
     private let preferred: @Sendable () -> String?
     private let counters: StoreCounters
     private let state = Mutex(State())
-    /// Rung when the connection may be lost, and regularly.
+    /// Wakes `run`, both periodically and when the connection may be lost.
     private let bell: AsyncStream<Void>
     private let ring: AsyncStream<Void>.Continuation
 
-    /// A try over all members.
+    /// The timeout for one attempt across all members.
     private static let tryTime: Duration = .seconds(3)
     private static let pause: Duration = .milliseconds(250)
-    /// So many looks, one each `pause`, must the follower be elsewhere before the calls under way are given up.
+    /// The number of checks, one per `pause`, for which the follower must use another member before in-flight calls are
+    /// abandoned.
     private static let looksBeforeMove = 4
-    /// A slow reader of a stream holds so much here, in bytes; then the cluster waits.
+    /// The flow-control window in bytes. It limits what is buffered here for a slow client.
     private static let streamWindow = 131_072
 
-    /// - Parameter preferred: the member that the follower is content with, as its description; nil without one.
+    /// - Parameter preferred: Returns the description of the endpoint that the follower is in sync with, or nil.
     init(
         _ configuration: EtcdStoreConfiguration, counters: StoreCounters, preferred: @escaping @Sendable () -> String?
     ) {
@@ -53,9 +54,9 @@ final class ProxyLink: Sendable {
         (bell, ring) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    // MARK: For callers
+    // MARK: Using the connection
 
-    /// The connection. Waits, for at most 3 s, only while it is not known whether there can be one.
+    /// Returns the connection. Waits only for an attempt whose outcome is not known yet, and for at most 3 seconds.
     ///
     /// - Throws: `Unavailable`.
     func client() async throws(GRPCStatus) -> GRPCClient {
@@ -73,12 +74,12 @@ final class ProxyLink: Sendable {
         return try await promise.wait().get()
     }
 
-    /// Looks whether a connection still takes calls: a server that is going takes no new ones on the old connection.
+    /// Drops a connection that no longer accepts new calls, as happens when the server is shutting down.
     func suspect(_ client: GRPCClient) async {
         if await !client.isUsable() { lose { current, _ in current === client } }
     }
 
-    /// Gives up the connection when it is the one that is meant; its other calls may end by themselves.
+    /// Drops the current connection if it matches. Its in-flight calls are left to finish.
     private func lose(where isMeant: (GRPCClient, Int) -> Bool) {
         let isLost = state.withLock { state in
             guard case .connected(let client, let epoch) = state.phase, isMeant(client, epoch) else { return false }
@@ -88,9 +89,9 @@ final class ProxyLink: Sendable {
         if isLost { ring.yield() }
     }
 
-    // MARK: Life
+    // MARK: Lifecycle
 
-    /// Keeps the connection until the task is cancelled.
+    /// Maintains the connection until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.ringRegularly() }
@@ -127,14 +128,14 @@ final class ProxyLink: Sendable {
         }
     }
 
-    /// Closes the connection: calls under way end with `Unavailable`, and their clients come again.
+    /// Closes the connection. In-flight calls fail with `Unavailable`, which makes their clients retry.
     private func leave() async {
         guard let client = currentClient else { return }
         lose { current, _ in current === client }
         await client.close()
     }
 
-    /// Tries the members in turn; returns which one took the connection.
+    /// Tries the members in order, and returns the one that accepted the connection.
     private func connect() async -> String? {
         let end = ContinuousClock.now + Self.tryTime
         let preferred = preferred()

@@ -2,26 +2,26 @@ import GRPC
 import NIOCore
 import Synchronization
 
-/// A call with messages both ways, passed on: one call of the cluster's for each call of a client's. Lives on the
-/// stream's event loop; the messages between the two ends are carried by a task that ends with the call.
+/// Proxies one streaming call to the cluster. It runs on the client stream's event loop, and a task forwards the
+/// messages until the call ends.
 ///
-/// The next answer is taken from the cluster when the client takes more: what a slow client leaves waits in the
-/// cluster, but for one flow-control window. Requests wait here up to a bound, beyond which the call ends.
+/// The next response is read from the cluster only when the client is writable, so a slow client's backlog stays in the
+/// cluster, except for one flow-control window. Requests are buffered up to a limit, above which the call fails.
 final class ProxyStream: GRPCStreamHandler {
     private let stream: any GRPCServerStream
     private let requests: AsyncStream<ByteBuffer>.Continuation
     private let requestBytes: RequestBytes
     private let counters: StoreCounters
     private var task: Task<Void, Never>?
-    /// The carrier, while the client takes nothing.
+    /// The forwarding task, suspended while the client is not writable.
     private var carrier: CheckedContinuation<Void, Never>?
     private var isClosed = false
 
-    /// Requests that wait for the cluster: their number, and their bytes.
+    /// The limits on the number and total size of buffered requests.
     private static let requestsMax = 65_536
     private static let requestBytesMax = 8 << 20
 
-    /// - Parameter open: opens the call to the cluster.
+    /// - Parameter open: Opens the upstream call.
     init(
         _ stream: any GRPCServerStream, counters: StoreCounters,
         open: @escaping @Sendable () async throws(GRPCStatus) -> GRPCClientStream
@@ -35,17 +35,17 @@ final class ProxyStream: GRPCStreamHandler {
         let carrier = ProxyCarrier(
             requests: waiting, bytes: requestBytes, open: open, loop: stream.eventLoop,
             client: NIOLoopBound(self, eventLoop: stream.eventLoop))
-        // Owned by this object: cancelled when the call ends, by whichever side.
+        // The task is cancelled when either side ends the call.
         task = Task { await carrier.run() }
     }
 
-    // MARK: On the loop
+    // MARK: On the event loop
 
     fileprivate func answer(_ message: ByteBuffer, _ carrier: CheckedContinuation<Void, Never>) {
         guard !isClosed else { return carrier.resume() }
         stream.send(message)
         stream.flush()
-        // Sending may end the call, when memory is used up.
+        // Sending can close the call if the memory budget is exhausted.
         if isClosed || stream.isWritable { carrier.resume() } else { self.carrier = carrier }
     }
 
@@ -75,7 +75,7 @@ final class ProxyStream: GRPCStreamHandler {
     }
 }
 
-/// Carries the messages of one call between the client's loop and the cluster.
+/// Forwards the messages of one call between the client's event loop and the cluster.
 private struct ProxyCarrier: Sendable {
     let requests: AsyncStream<ByteBuffer>
     let bytes: RequestBytes
@@ -83,7 +83,7 @@ private struct ProxyCarrier: Sendable {
     let loop: any EventLoop
     let client: NIOLoopBound<ProxyStream>
 
-    /// Opens the call to the cluster, and ends the client's with it.
+    /// Opens the upstream call, and ends the client's call with its status.
     func run() async {
         let status: GRPCStatus
         do throws(GRPCStatus) {
@@ -121,18 +121,18 @@ private struct ProxyCarrier: Sendable {
             }
             if !Task.isCancelled { upstream.finishSending() }
         } catch {
-            // Who reads the answers hears the same, and tells the client.
+            // The response reader gets the same error and reports it to the client.
             return
         }
     }
 }
 
-/// Bytes of requests that wait; each counts a little more, for its place.
+/// Counts the bytes of buffered requests, plus a fixed overhead for each.
 private final class RequestBytes: Sendable {
     private let count = Atomic<Int>(0)
     private static let place = 64
 
-    /// Counts a request unless that would pass the bound.
+    /// Adds a request. Returns false, without adding it, if that would exceed `bound`.
     func add(_ request: ByteBuffer, bound: Int) -> Bool {
         let bytes = request.readableBytes + Self.place
         if count.add(bytes, ordering: .relaxed).newValue <= bound { return true }

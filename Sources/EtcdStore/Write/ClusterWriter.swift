@@ -2,11 +2,11 @@ import EtcdMessages
 import GRPC
 import RegistryStore
 
-/// Writes to the cluster what the doors wish.
+/// Applies intents to the etcd cluster.
 ///
-/// A wish is planned against this node's copy, sent as one transaction, and done when the copy shows it, so that who
-/// wrote reads what he wrote. Wishes with conditions hold only while the keys are as they were planned with; when they
-/// are not, the wish is planned again. What failed with an unknown outcome is not sent again.
+/// A batch is planned against the mirror and sent as one transaction. It completes when the mirror shows it, so that
+/// clients can read their own writes. A conditional intent requires its keys to be unchanged since planning, and is
+/// planned again otherwise. A write that failed with an unknown outcome is not retried.
 final class ClusterWriter: Sendable {
     private let registry: Registry
     private let keys: ClusterKeys
@@ -17,14 +17,14 @@ final class ClusterWriter: Sendable {
     private let clock: RegistryClock
     private let deadline: Duration
     private let hasContent: @Sendable () -> Bool
-    /// Leases that nothing needs any more, to be revoked by `run`; beyond the bound they run out by themselves.
+    /// Unused leases for `run` to revoke. If the queue is full, they are left to expire.
     private let leftovers: AsyncStream<LeaseID>
     private let newLeftovers: AsyncStream<LeaseID>.Continuation
 
     private static let attemptsMax = 8
     private static let grantAttemptsMax = 4
     private static let leftoversMax = 10_000
-    /// How long a write that happened waits for this node's copy.
+    /// How long a committed write waits for the mirror to catch up.
     private static let catchUpMilliseconds: Int64 = 1_000
     /// How long to wait for a deletion whose revision is not known.
     private static let unknownMilliseconds: Int64 = 100
@@ -46,10 +46,10 @@ final class ClusterWriter: Sendable {
         (leftovers, newLeftovers) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.leftoversMax))
     }
 
-    /// Revokes what is left over until the task is cancelled.
+    /// Revokes unused leases until the task is cancelled.
     func run() async {
         for await lease in leftovers {
-            // A lease that cannot be revoked now runs out by itself.
+            // A lease that cannot be revoked now expires on its own.
             _ = try? await revoke(lease)
         }
     }
@@ -83,7 +83,7 @@ final class ClusterWriter: Sendable {
             switch try await run(plan) {
             case .done(let receipt): return receipt
             case .changedMeanwhile(let revision):
-                // What the table has not seen yet is planned with after it has.
+                // Let the mirror catch up with the conflicting write before planning again.
                 let patience = revision == .max ? Self.unknownMilliseconds : Self.catchUpMilliseconds
                 _ = await applied.wait(for: revision, until: clock.monotonicMilliseconds() + patience)
             case .leaseGone(let lease): distrusted.insert(lease)
@@ -101,7 +101,7 @@ final class ClusterWriter: Sendable {
         }
         switch intent {
         case .put, .renew, .reassert: if keys.there(namespace, key) != nil { return }
-        // Of another namespace, what has no place in the cluster is not here either.
+        // In other namespaces, a key that cannot be stored does not exist, so deleting it is harmless.
         case .delete, .deleteRange: if namespace != .default || keys.range.contains(key) { return }
         }
         let isReserved = namespace == .default && keys.range.contains(key)
@@ -114,15 +114,15 @@ final class ClusterWriter: Sendable {
 
     private enum Attempt {
         case done(Receipt)
-        /// A condition did not hold; the copy should come to this revision before the next plan.
+        /// A condition failed. The mirror should reach this revision before the next attempt.
         case changedMeanwhile(Int64)
-        /// A lease that was to be used again is gone.
+        /// A lease that the plan reuses no longer exists.
         case leaseGone(LeaseID)
     }
 
     private func run(_ plan: WritePlan) async throws(RegistryError) -> Attempt {
         for write in plan.writes.values {
-            // A registration again, with the lease that it has: that restarts it.
+            // Registering again with the existing lease renews that lease.
             guard case .put(_, .present(let lease, let key)) = write,
                 plan.changes.contains(where: { $0.current.map(keys.there) == key })
             else { continue }
@@ -146,7 +146,7 @@ final class ClusterWriter: Sendable {
         return .done(receipt(of: plan, leases.mapValues(\.id), at: answer.header.revision))
     }
 
-    /// What a refused transaction means.
+    /// Interprets a transaction's error as a retry, or throws it.
     private func outcome(of status: GRPCStatus, _ plan: WritePlan) throws(RegistryError) -> Attempt {
         if status.code == .notFound {
             for write in plan.writes.values {
@@ -158,19 +158,19 @@ final class ClusterWriter: Sendable {
                 }
             }
         }
-        // The key whose value or lease was to stay went away.
+        // The key whose value or lease was to be preserved has been deleted.
         if status.code == .invalidArgument, status.message.contains("key not found") { return .changedMeanwhile(.max) }
         throw RegistryError(status)
     }
 
-    /// The last change of the keys that conditions were about, which the copy may have to wait for; a key that is gone
-    /// says nothing, and then time has to do.
+    /// Returns the latest modification revision of the guarded keys, for the mirror to wait for. Returns `.max` if a
+    /// key was deleted, because that revision is unknown and the caller can only wait a fixed time.
     private static func greatestRevision(in answer: EtcdTxnResponse) -> Int64 {
         let kvs = answer.responses.map { $0.responseRange.kvs.first }
         return kvs.contains { $0 == nil } ? .max : kvs.compactMap { $0?.modRevision }.max() ?? .max
     }
 
-    /// Waits until the copy shows a transaction.
+    /// Waits until the mirror shows a transaction.
     private func show(_ answer: EtcdTxnResponse, _ leases: [[UInt8]: Granted]) async {
         let hasEffect = answer.responses.contains { response in
             if case .responseDeleteRange(let deletion) = response.response { deletion.deleted > 0 } else { true }
@@ -220,8 +220,8 @@ final class ClusterWriter: Sendable {
         return granted
     }
 
-    /// Grants a lease for a registration. The lower half of its number is its length: CoreDNS before 1.12.4 and SkyDNS
-    /// take those bits for the TTL of their answers, which by etcd's own numbers would be years.
+    /// Grants a lease for a registration. The low 32 bits of its ID are its length in seconds, because SkyDNS and
+    /// CoreDNS before 1.12.4 use those bits as the DNS TTL. With etcd's own IDs the TTL would be years.
     private func grant(seconds: Int64) async throws(RegistryError) -> Granted {
         for _ in 0..<Self.grantAttemptsMax {
             let id = Int64.random(in: 1...Int64(Int32.max)) << 32 | min(seconds, Int64(Int32.max))
@@ -264,7 +264,8 @@ final class ClusterWriter: Sendable {
             renewedAt: clock.unixMilliseconds(), home: "", isSuspended: false, namespace: namespace)
     }
 
-    /// The cluster knows no tenants: a lease is that of its keys, and one without keys that of who knows its number.
+    /// Throws if a lease belongs to another tenant. The cluster has no tenants, so a lease belongs to the tenant of its
+    /// keys, and one without keys to any caller that knows its ID.
     private func check(_ lease: LeaseID, isOf namespace: Namespace) throws(RegistryError) {
         guard let key = registry.keys(of: lease).first, !key.namespace.isOfSameTenant(as: namespace) else { return }
         throw .unknownLease(lease)
@@ -305,8 +306,8 @@ final class ClusterWriter: Sendable {
 
     // MARK: Renewals
 
-    /// Heartbeat: who is not in the table any more is gone, also when the cluster still renews his lease for a moment
-    /// after it was revoked, as versions before 3.4.38 and 3.5.23 do.
+    /// Handles a heartbeat. An instance that is not in the mirror is not found, even though etcd before 3.4.38 and
+    /// 3.5.23 briefly renews a revoked lease.
     func renew(namespace: Namespace, id: String) async throws(RegistryError) {
         guard let entry = registry.entry(namespace: namespace, id: id), !entry.isFromCatalog else {
             throw .notFound(key: Array(id.utf8.prefix(registry.limits.maxKeyBytes)))
@@ -325,7 +326,7 @@ final class ClusterWriter: Sendable {
         return info(lease, seconds: seconds, of: namespace)
     }
 
-    /// The seconds that a lease has again; nil when it is gone.
+    /// Renews a lease and returns its new TTL in seconds, or nil if it no longer exists.
     private func restart(_ lease: LeaseID) async throws(RegistryError) -> Int64? {
         counters.renewals.count()
         let seconds: Int64
@@ -342,7 +343,7 @@ final class ClusterWriter: Sendable {
 }
 
 extension RegistryError {
-    /// The one place where the cluster's refusals become ours.
+    /// Converts an etcd error to a registry error. This is the only place that does so.
     init(_ status: GRPCStatus) {
         switch status.code {
         case .invalidArgument where status.message.contains("too large"):
@@ -354,7 +355,8 @@ extension RegistryError {
         case .resourceExhausted where status.message.contains("space exceeded"):
             self = .unavailable(reason: "the etcd cluster is out of space: \(status.message)", retryAfterSeconds: 30)
         case .resourceExhausted:
-            // "too many requests", or as many as one connection carries: nothing was done, and it is over in a moment.
+            // Either "too many requests" or the connection's call limit. Nothing was written, and the condition is
+            // brief.
             self = .unavailable(reason: "the etcd cluster is busy: \(status.message)", retryAfterSeconds: 1)
         case .deadlineExceeded, .unknown:
             self = .unavailable(
@@ -367,12 +369,12 @@ extension RegistryError {
 }
 
 extension Version {
-    /// Of what has none in an external store.
+    /// A placeholder for changes in an external store, which have no version.
     fileprivate static let unknown = Version(hlc: 0, kind: .write, origin: 0, sequence: 0)
 }
 
 extension Intent {
-    /// What it is about: the namespace, and its key or the start of its range.
+    /// The intent's namespace, and its key or the start of its range.
     fileprivate var place: (Namespace, [UInt8]) {
         switch self {
         case .put(let namespace, let key, _, _, _), .renew(let namespace, let key), .delete(let namespace, let key, _),
@@ -384,8 +386,8 @@ extension Intent {
 }
 
 extension Intent {
-    /// The same wish for a cluster that SkyDNS and CoreDNS read as well: they know no status, so that what the DNS does
-    /// not answer must not lie where they look. The store takes the key that the id had before away.
+    /// Adapts the intent for a cluster that SkyDNS and CoreDNS also read. They ignore the status, so an instance that
+    /// must not resolve is stored under a hidden key. The store removes the instance's previous key.
     fileprivate func placed(by layout: KeyLayout) -> [Intent] {
         guard case .put(let namespace, let key, .registration(let registration), let lease, let preconditions) = self,
             namespace == .default, let instance = registration.instance,
@@ -401,6 +403,6 @@ extension Intent {
 }
 
 extension Duration {
-    /// Whole milliseconds, cut.
+    /// The duration in whole milliseconds, truncated.
     var milliseconds: Int64 { components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000 }
 }

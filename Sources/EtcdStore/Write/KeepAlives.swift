@@ -3,8 +3,8 @@ import GRPC
 import RegistryStore
 import Synchronization
 
-/// Renews leases over a few streams that everybody shares. A member answers the requests of a stream one by one, and
-/// each waits until what was written before is applied, so that one stream alone would be slow while much is written.
+/// Renews leases over a few shared streams. One stream would be slow under write load, because a member handles a
+/// stream's requests one at a time and each waits for earlier writes to be applied.
 struct KeepAliveLanes: Sendable {
     private let lanes: [KeepAlives]
 
@@ -16,13 +16,14 @@ struct KeepAliveLanes: Sendable {
 
     /// Renews a lease: see `KeepAlives.renew`.
     func renew(_ lease: LeaseID, until deadline: Int64) async throws(GRPCStatus) -> Int64 {
-        // The lower half of our own leases' numbers is their length, and alike for most.
+        // Mix in the high half, because the low half of a regdns lease ID is its length and is the same for most
+        // leases.
         let number = UInt64(bitPattern: lease.rawValue)
         let lane = Int((number ^ number >> 32) % UInt64(lanes.count))
         return try await lanes[lane].renew(lease, until: deadline)
     }
 
-    /// Reads answers until the task is cancelled.
+    /// Reads responses until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
             for lane in lanes { group.addTask { await lane.run() } }
@@ -30,13 +31,13 @@ struct KeepAliveLanes: Sendable {
     }
 }
 
-/// Renews leases over one stream. Renews nothing on its own account.
+/// Renews leases over one stream, only when asked to.
 ///
-/// A stream keeps the token that it was opened with, and etcd looks at it for each renewal (since 3.4.42, 3.5.28 and
-/// 3.6.9), while tokens live for minutes. So a stream that is refused for its token is followed by another, which all
-/// that waits is asked for on again: whoever waits does not notice.
+/// A stream keeps the token that it was opened with. etcd checks it on every renewal (since 3.4.42, 3.5.28 and 3.6.9),
+/// and tokens last only minutes. When the token is rejected, a new stream is opened and all pending renewals are sent
+/// again, transparently to their callers.
 final class KeepAlives: Sendable {
-    /// What the cluster says of a lease: the seconds it has again, 0 when it does not exist any more.
+    /// The lease's new TTL in seconds, or 0 if it no longer exists.
     typealias Answer = Result<Int64, GRPCStatus>
 
     private struct Waiter {
@@ -46,25 +47,25 @@ final class KeepAlives: Sendable {
 
     private struct State {
         var stream: GRPCClientStream?
-        /// Another token is on its way, and with it another stream: it will be asked for all that waits.
+        /// Whether a new token and stream are being obtained. All pending renewals will be sent on the new stream.
         var isReopening = false
-        /// Streams that were refused for their tokens since the last answer.
+        /// The number of token rejections since the last response.
         var refusals = 0
         var waiting: [Int64: [Waiter]] = [:]
         var count = 0
-        /// Nobody reads answers any more.
+        /// Whether `run` has returned, so that no responses are read.
         var isOver = false
     }
 
     private let connection: ClusterConnection
     private let clock: RegistryClock
     private let state = Mutex(State())
-    /// Streams to be read by `run`: one, and another after each loss.
+    /// The streams for `run` to read. A new one is added after each failure.
     private let streams: AsyncStream<AuthorizedStream>
     private let newStreams: AsyncStream<AuthorizedStream>.Continuation
 
     static let waitersMax = 65_536
-    /// So many refusals in a row are not about the age of a token.
+    /// After this many consecutive rejections, the cause is not an expired token.
     private static let refusalsMax = 3
     private static let tickTime: Duration = .milliseconds(250)
     private static let stopping = GRPCStatus(.unavailable, "stopping")
@@ -75,9 +76,9 @@ final class KeepAlives: Sendable {
         (streams, newStreams) = AsyncStream.makeStream()
     }
 
-    /// Renews a lease.
+    /// Renews a lease and returns its new TTL in seconds, or 0 if it no longer exists.
     ///
-    /// - Parameter deadline: monotonic milliseconds.
+    /// - Parameter deadline: The deadline in monotonic milliseconds.
     func renew(_ lease: LeaseID, until deadline: Int64) async throws(GRPCStatus) -> Int64 {
         let promise = Promise<Answer>()
         let stream = try state.withLock { state throws(GRPCStatus) -> GRPCClientStream? in
@@ -106,13 +107,13 @@ final class KeepAlives: Sendable {
     private func ask(for lease: Int64, on stream: GRPCClientStream) async {
         var request = EtcdLeaseKeepAliveRequest()
         request.id = lease
-        // In a task of its own: a sender that is cancelled, because its client has gone, takes the whole call with it.
+        // Use a separate task, because cancelling a send (when its client disconnects) would cancel the shared stream.
         let sending = Task { [request] in try await stream.send(request) }
-        // When the stream has ended its reader hears so too, and sees to all that waits.
+        // If the stream has failed, its reader also gets the error and handles the pending renewals.
         _ = await sending.result
     }
 
-    /// Reads answers until the task is cancelled.
+    /// Reads responses until the task is cancelled.
     func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask {
@@ -140,7 +141,7 @@ final class KeepAlives: Sendable {
         }
     }
 
-    /// False when there is another stream already, or another token would not help.
+    /// Starts reopening. Returns false if the stream was already replaced, or if a new token would not help.
     private func beginReopening(_ stream: GRPCClientStream) -> Bool {
         state.withLock { state in
             guard state.stream === stream, state.refusals < Self.refusalsMax else { return false }
@@ -174,7 +175,7 @@ final class KeepAlives: Sendable {
         }
     }
 
-    /// Ends all waits for a stream that is no more.
+    /// Fails all pending renewals after a stream has ended.
     private func fail(_ stream: GRPCClientStream?, _ status: GRPCStatus) {
         let waiters = state.withLock { state -> [Waiter] in
             guard stream == nil || state.stream === stream else { return [] }

@@ -2,38 +2,38 @@ import EtcdMessages
 import FoundationEssentials
 import RegistryStore
 
-/// What a batch of wishes means for the cluster: one transaction, with the leases that it needs. Pure.
+/// Translates a batch of intents into one etcd transaction and the leases that it needs. It performs no I/O.
 struct WritePlan {
-    /// How a key's life is to be limited.
+    /// The lease to attach to a key.
     enum Life: Hashable {
         case permanent
-        /// As the key has it.
+        /// The key's current lease.
         case keep
-        /// The client named it.
+        /// A lease that the client specified.
         case shared(LeaseID)
-        /// A lease of the registration alone, which is there already.
+        /// The registration's own existing lease.
         case present(LeaseID, of: [UInt8])
-        /// A lease of the registration alone, which is to be made; the key tells registrations of a batch apart.
+        /// A new lease for the registration alone. The key identifies the registration within the batch.
         case own(seconds: Int64, of: [UInt8])
     }
 
     enum Write {
-        /// `value` nil keeps the value there is.
+        /// A nil `value` keeps the current value.
         case put(value: [UInt8]?, Life)
         case delete
     }
 
     private(set) var writes: [[UInt8]: Write] = [:]
-    /// Keys in the order of the wishes.
+    /// The written keys, in the order of the intents.
     private(set) var order: [[UInt8]] = []
-    /// The modification revisions that keys must have for the transaction to happen; 0: absent.
+    /// The modification revision that each guarded key must have for the transaction to succeed. 0 means absent.
     private(set) var guards: [[UInt8]: Int64] = [:]
-    /// Ranges that are deleted as such; no key of `writes` lies in one.
+    /// The ranges to delete. No key that `writes` puts is inside one.
     private(set) var ranges: [KeyRange] = []
     private(set) var renewals: [Entry] = []
-    /// Leases that nothing needs once the transaction has happened.
+    /// The leases that are unused once the transaction commits.
     private(set) var endingLeases: Set<LeaseID> = []
-    /// What the transaction changes of what the doors know, for the receipt: without alias keys.
+    /// The changes to report in the receipt, which excludes alias keys.
     private(set) var changes: [Planned] = []
     private let keys: ClusterKeys
 
@@ -43,16 +43,16 @@ struct WritePlan {
         let current: Entry?
     }
 
-    /// etcd's default bound of operations in a transaction.
+    /// etcd's default limit on operations per transaction.
     static let operationsMax = 128
 
-    /// - Parameter distrusted: leases that the cluster said are gone although the table still has them.
+    /// - Parameter distrusted: Leases that the cluster has reported as gone but that are still in the mirror.
     init(
         _ plan: [PlannedWrite], in registry: Registry, _ keys: ClusterKeys,
         distrusting distrusted: Set<LeaseID> = []
     ) {
         self.keys = keys
-        // etcd refuses a transaction that puts a key within a range that it deletes.
+        // etcd rejects a transaction that puts a key inside a range that it deletes.
         let puts = plan.compactMap { step -> [UInt8]? in
             guard case .put(let key, _, _, _, let planned, _) = step else { return nil }
             return keys.there(planned.namespace, key)
@@ -66,7 +66,7 @@ struct WritePlan {
                 let isWhole = !puts.contains { put in spans.contains { $0.contains(put) } }
                 if isWhole { ranges += spans }
                 for entry in entries {
-                    // What lies among the tenants' places and is in none of them is in no range either.
+                    // A default-namespace key under the tenants' prefix is in no span and must be deleted individually.
                     if isWhole, spans.contains(where: { $0.contains(keys.there(entry)) }) {
                         changes.append(Planned(previous: entry, current: nil))
                     } else {
@@ -89,14 +89,14 @@ struct WritePlan {
     private mutating func write(_ key: [UInt8], _ write: Write, guarded: Int64?) {
         if writes.updateValue(write, forKey: key) == nil {
             order.append(key)
-            // What later wishes of the batch see is not in the cluster yet.
+            // Guard only a key's first write, because later intents see state that is not in the cluster yet.
             if let guarded { guards[key] = guarded }
         }
     }
 
     private mutating func delete(_ entry: Entry, isGuarded: Bool, in registry: Registry) {
         let key = keys.there(entry)
-        // etcd takes a key once with its range; a condition goes with the key.
+        // A key inside a deleted range needs its own operation only to carry a condition.
         if isGuarded || !ranges.contains(where: { $0.contains(key) }) {
             write(key, .delete, guarded: isGuarded ? entry.modRevision : nil)
         }
@@ -111,7 +111,7 @@ struct WritePlan {
         _ distrusted: Set<LeaseID>
     ) -> Life {
         switch request {
-        // An instance out of service does not run out; the cluster knows no lease that stands still.
+        // An out-of-service instance must not expire, and etcd cannot suspend a lease.
         case .permanent, .suspended: return .permanent
         case .keep: return previous == nil ? .permanent : .keep
         case .shared(let lease): return .shared(lease)
@@ -127,7 +127,7 @@ struct WritePlan {
         }
     }
 
-    /// A lease ends with the last of its keys; one that was granted for a registration is not left to run out.
+    /// Finds the leases that lose their last key, so that they are revoked instead of left to expire.
     private mutating func findEndingLeases(in registry: Registry) {
         var kept: Set<LeaseID> = []
         for write in writes.values {
@@ -153,27 +153,27 @@ struct WritePlan {
 
     // MARK: Aliases
 
-    /// The keys by which CoreDNS and SkyDNS find a registration of a dialect at names that its own key does not have.
-    /// They do not look where other tenants' keys lie.
+    /// Returns the alias keys that let CoreDNS and SkyDNS resolve an instance under names other than its own key. Other
+    /// tenants get none, because those servers do not read their keys.
     private static func aliasKeys(of entry: Entry, in registry: Registry) -> [[UInt8]] {
         guard entry.namespace == .default, entry.storedValue == nil, let instance = entry.instance else { return [] }
         return registry.layout.aliasKeys(service: instance.service, id: instance.id, tags: instance.qualifiers)
             .filter { $0.count <= registry.limits.maxKeyBytes }
     }
 
-    /// Whether an entry is an alias of that key: others are not ours to replace or delete.
+    /// Whether an entry is an alias of `key`. Any other entry must not be replaced or deleted.
     private static func isAlias(_ entry: Entry, of key: [UInt8], in registry: Registry) -> Bool {
         entry.content == .opaque && SkyDNSMessage.aliasedKey(registry.value(of: entry)) == key
     }
 
     private mutating func writeAliases(of planned: Entry, over previous: Entry?, _ life: Life, in registry: Registry) {
-        // They know no status: what is not answered has no alias.
+        // CoreDNS and SkyDNS ignore the status, so an instance that must not resolve gets no aliases.
         let wanted = planned.registration?.isAnswered == true ? Self.aliasKeys(of: planned, in: registry) : []
         if let registration = planned.registration, !wanted.isEmpty {
             let value = SkyDNSMessage.encodeAlias(of: planned.key, registration)
             for key in wanted {
                 guard let there = registry.entry(namespace: .default, key: key) else {
-                    // A new one has no lease to keep: it gets that of its registration.
+                    // A new alias has no lease to keep, so it takes its registration's lease.
                     let kept = previous?.lease.map { Life.shared($0) } ?? .permanent
                     write(key, .put(value: value, life == .keep ? kept : life), guarded: nil)
                     continue
@@ -197,17 +197,19 @@ struct WritePlan {
 
     // MARK: The transaction
 
-    /// The leases that must be granted before: by the key of their registration, in seconds.
+    /// The leases to grant before the transaction: the length in seconds, by registration key.
     var grants: [[UInt8]: Int64] {
         writes.values.reduce(into: [:]) { grants, write in
             if case .put(_, .own(let seconds, let key)) = write { grants[key] = seconds }
         }
     }
 
-    /// - Parameter leases: those that were granted.
+    /// Builds the transaction.
+    ///
+    /// - Parameter leases: The leases that were granted for `grants`.
     func request(leases: [[UInt8]: LeaseID]) -> EtcdTxnRequest {
         var request = EtcdTxnRequest()
-        // First: the events of what they took come in key order.
+        // Range deletes come first, so that their events arrive first and in key order.
         request.success = ranges.map(Self.deletion)
         for key in order {
             if let revision = guards[key] {

@@ -2,13 +2,13 @@ import RegistryStore
 
 /// An instance in a list.
 struct ListedInstance: Sendable {
-    /// As it is now, or as it was when it went.
+    /// The current state, or the last state if the instance was deleted.
     var view: EurekaView
-    /// What became of it (ADDED, MODIFIED or DELETED) in a list of changes; nil in others.
+    /// The `actionType` in a delta: ADDED, MODIFIED or DELETED. Nil in other lists.
     var action: String?
 }
 
-/// What has become of the instances that were changed within the window.
+/// The latest state of each instance that changed within the delta window.
 struct DeltaList: Sendable {
     private struct Name: Hashable {
         let service: String
@@ -32,7 +32,7 @@ struct DeltaList: Sendable {
                 }
             }
         }
-        // A change may have moved an entry to another key, so what counts is what is there in the end.
+        // A change may have moved an entry to another key, so use the current state.
         for (name, place) in places {
             if let entry = registry.entry(namespace: namespace, id: name.id), entry.identity?.service == name.service,
                 let view = EurekaView(entry)
@@ -42,7 +42,8 @@ struct DeltaList: Sendable {
                 items[place].action = "DELETED"
             }
         }
-        // One that has joined a service in other letters is where it was for clients.
+        // An instance that moved to a service whose name differs only in case is not deleted from the client's point of
+        // view.
         let present = Set(items.lazy.filter { $0.action != "DELETED" }.map(Self.shownName))
         items.removeAll { $0.action == "DELETED" && present.contains(Self.shownName($0)) }
     }

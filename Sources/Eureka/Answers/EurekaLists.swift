@@ -1,12 +1,12 @@
 import HTTPServer
 import RegistryStore
 
-/// Answers with applications and their instances.
+/// Builds the responses that list applications and instances.
 struct EurekaLists: Sendable {
     private let registry: Registry
     let deltaLog: DeltaLog
 
-    /// How many instances are written before short requests are let through.
+    /// The number of instances processed before yielding to other requests.
     private static let pause = 256
 
     init(registry: Registry, clock: RegistryClock) {
@@ -14,7 +14,7 @@ struct EurekaLists: Sendable {
         deltaLog = DeltaLog(observing: registry, clock: clock)
     }
 
-    /// The instances of an application under the name that it is shown by.
+    /// An application's displayed name and its instances.
     private struct Group {
         let name: String
         var items: [ListedInstance] = []
@@ -50,7 +50,7 @@ struct EurekaLists: Sendable {
     }
 
     func all(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
-        // Read before the list: a client that is told of later changes twice loses nothing.
+        // Read the revision before the list. A client that sees a later change twice loses nothing.
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
         return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) in
@@ -58,7 +58,8 @@ struct EurekaLists: Sendable {
         }
     }
 
-    /// The instances with the virtual address that the path names; nil when there are none and the dialect says so.
+    /// Responds with the instances that have the VIP address in the path. In Netflix's dialect, returns nil if there
+    /// are none.
     func vip(_ request: EurekaRequest, isSecure: Bool) async throws(APIError) -> HTTPAnswer? {
         let revision = registry.revision
         let entries = registry.instances(namespace: request.namespace)
@@ -78,11 +79,12 @@ struct EurekaLists: Sendable {
         return found
     }
 
-    /// What has changed, with the hash code of what there is: a client that has another one reads the whole list.
+    /// Responds with the delta and the hash code of the full list. A client whose hash code differs fetches the full
+    /// list.
     func changes(_ request: EurekaRequest) async throws(APIError) -> HTTPAnswer {
         let revision = registry.revision
         guard let changes = deltaLog.changes(in: request.namespace) else {
-            // No list has this hash code, so that every client reads the whole one.
+            // No list has this hash code, so every client fetches the full list.
             var answer = try await self.answer(request, [], revision: revision, hash: "INCOMPLETE_1_")
             answer.headers[.errorDetail] = "the delta is incomplete; fetch the full list from apps"
             return answer
@@ -92,7 +94,7 @@ struct EurekaLists: Sendable {
         return try await answer(request, list.items, revision: revision, hash: hash)
     }
 
-    /// - Parameter hash: nil: that of the instances.
+    /// - Parameter hash: The hash code to report; nil computes it from `items`.
     private func answer(
         _ request: EurekaRequest, _ items: [ListedInstance], revision: Int64, hash: String? = nil
     ) async throws(APIError) -> HTTPAnswer {
@@ -103,7 +105,7 @@ struct EurekaLists: Sendable {
             writer.member("apps__hashcode", hash ?? Self.hash(of: items.lazy.map(\.view.entry)))
         }
         let groups = groups(items, in: request.dialect)
-        // Amalgam8 has no list where there is nothing.
+        // Amalgam8 omits an empty list.
         if !groups.isEmpty || request.dialect == .netflix {
             writer.beginList("application")
             for group in groups {
@@ -117,7 +119,7 @@ struct EurekaLists: Sendable {
         return writer.answer()
     }
 
-    /// Eureka's hash code of a list: how many instances have which status, `DOWN_1_UP_2_`.
+    /// Returns Eureka's hash code of a list: the number of instances per status, such as `DOWN_1_UP_2_`.
     static func hash(of entries: some Sequence<Entry>) -> String {
         var stored: [String: Int] = [:]
         for entry in entries { stored[EurekaView.storedStatus(of: entry), default: 0] += 1 }
@@ -126,12 +128,12 @@ struct EurekaLists: Sendable {
         return hash(counts)
     }
 
-    /// - Parameter counts: how many instances have a status.
+    /// - Parameter counts: The number of instances per status.
     static func hash(_ counts: [String: Int]) -> String {
         counts.sorted { $0.key < $1.key }.map { "\($0.key)_\($0.value)_" }.joined()
     }
 
-    /// One application; nil when it has no instance.
+    /// Responds with one application; nil if it has no instances.
     func application(_ request: EurekaRequest, services: [String]) async throws(APIError) -> HTTPAnswer? {
         let entries = services.flatMap { registry.instances(namespace: request.namespace, service: $0) }
         return try await LongLists.shared.write(of: entries.count) { () async throws(APIError) -> HTTPAnswer? in

@@ -3,7 +3,7 @@ import JSON
 import RegistryStore
 import XML
 
-/// Writes an answer as JSON or XML, front to back: lists can be long.
+/// A streaming writer for JSON or XML responses, which can be large.
 struct DocumentWriter {
     static let xmlType = "application/xml; charset=utf-8"
 
@@ -29,7 +29,7 @@ struct DocumentWriter {
         if isXML { xml.end() } else { json.endObject() }
     }
 
-    /// In XML a list is its items.
+    /// Begins a list. XML has no enclosing element, only the items.
     mutating func beginList(_ name: String) {
         if isXML { return }
         json.name(name)
@@ -40,7 +40,7 @@ struct DocumentWriter {
         if !isXML { json.endArray() }
     }
 
-    /// An object of the list with this name.
+    /// Begins a list item. `name` is its element name in XML.
     mutating func beginItem(_ name: String) {
         if isXML { xml.begin(name) } else { json.beginObject() }
     }

@@ -1,8 +1,8 @@
 import Basics
 import XML
 
-/// Names of members as names of elements, the way XStream writes them, which Netflix's server and clients use: `_` is
-/// `__`, `$` is `_-`, and what no name may hold is `_.` with four hexadecimal digits for each unit of UTF-16.
+/// Converts field names to XML element names as XStream does, which Netflix's server and clients use. `_` becomes `__`,
+/// `$` becomes `_-`, and any other invalid character becomes `_.` and four hex digits per UTF-16 code unit.
 enum FriendlyName {
     static func encode(_ name: String) -> String {
         var text = ""
@@ -12,7 +12,7 @@ enum FriendlyName {
             case "$": text += "_-"
             case _ where scalar.isASCII:
                 let octet = UInt8(truncatingIfNeeded: scalar.value)
-                // A colon would part a prefix from the name.
+                // A colon would be read as a namespace separator.
                 if scalar != ":", XMLText.isInName(octet, isFirst: text.isEmpty) {
                     text.unicodeScalars.append(scalar)
                 } else {
@@ -21,7 +21,7 @@ enum FriendlyName {
             default: for unit in String(scalar).utf16 { text += escape(unit) }
             }
         }
-        // An element has a name, and the empty one is a key of JSON.
+        // A JSON key may be empty, but an element name may not.
         return text.isEmpty ? "_" : text
     }
 
@@ -29,7 +29,7 @@ enum FriendlyName {
         "_." + HexText.lower([UInt8(truncatingIfNeeded: unit >> 8), UInt8(truncatingIfNeeded: unit)])
     }
 
-    /// A `_` that begins no escape stands for itself, as others write it.
+    /// Decodes an element name. A `_` that starts no escape is literal, since other writers do not escape it.
     static func decode(_ name: String) -> String {
         guard name.utf8.contains(UInt8(ascii: "_")) else { return name }
         let units = Array(name.utf16)

@@ -2,14 +2,15 @@ import JSON
 import RegistryStore
 import XML
 
-/// Instances as XML, in the form that Netflix's JSON has of it: `@name` is an attribute, `$` the text beside one.
+/// Converts instances between XML and Netflix's JSON form, in which `@name` is an attribute and `$` is the element's
+/// text.
 enum InstanceXML {
-    /// What is an object even when it has nothing in it.
+    /// Elements that are objects even when they are empty.
     private static let objects: Set<String> = ["dataCenterInfo", "leaseInfo", "metadata"]
-    /// The members of these have names that clients chose: none of them is an attribute.
+    /// Elements whose keys are chosen by clients and are never treated as attributes.
     private static let maps: Set<String> = ["metadata"]
 
-    /// - Parameter isChosen: whether a client chose the element's name, which says nothing of its form then.
+    /// - Parameter isChosen: Whether a client chose the element's name, so that the name does not imply a type.
     static func value(of element: XMLElement, isChosen: Bool = false) -> JSONValue {
         let isObject = !isChosen && objects.contains(element.name)
         guard !element.attributes.isEmpty || !element.children.isEmpty || isObject else {
@@ -20,7 +21,7 @@ enum InstanceXML {
         for child in element.children {
             members.append((FriendlyName.decode(child.name), value(of: child, isChosen: isMap)))
         }
-        // What stands in an object beside its members are the blanks of a document that was made to be looked at.
+        // Text between child elements is only indentation.
         if element.children.isEmpty, !isObject, !element.text.isEmpty { members.append(("$", .string(element.text))) }
         return .object(members)
     }
@@ -50,8 +51,8 @@ enum InstanceXML {
         xml.end()
     }
 
-    /// The attribute that a member is. Nil when it is none, also because XML has no such name: one bad name would have
-    /// every client refuse the whole list.
+    /// Returns the attribute name for a field; nil if it is not an attribute or not a valid XML name. One invalid name
+    /// would make every client reject the whole list.
     private static func attribute(_ member: String, of object: String) -> String? {
         guard member == InstanceFields.className || (member.hasPrefix("@") && !maps.contains(object)) else {
             return nil
@@ -60,7 +61,7 @@ enum InstanceXML {
         return FriendlyName.encode(name) == name ? name : nil
     }
 
-    /// Any value as the text that a map of texts has of it.
+    /// Converts any value to a string, for a map of strings.
     static func text(of value: JSONValue) -> String {
         switch value {
         case .string(let text), .number(let text): text

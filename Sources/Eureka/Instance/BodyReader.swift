@@ -3,12 +3,12 @@ import JSON
 import RegistryStore
 import XML
 
-/// Finds the instance in a body, which is JSON or XML by its first character.
+/// Extracts the instance from a request body. The first character decides between JSON and XML.
 enum BodyReader {
     static func instance(in body: [UInt8]) throws(APIError) -> JSONValue {
         let start = body.starts(with: [0xef, 0xbb, 0xbf]) ? body.dropFirst(3) : body[...]
         let first = start.first { ![0x20, 0x09, 0x0a, 0x0d].contains($0) }
-        // Only XML in UTF-16 has such octets; its reader says so.
+        // 0xfe, 0xff and 0 indicate XML in UTF-16, which the XML reader rejects with a clear message.
         let isXML = first.map { [UInt8(ascii: "<"), 0xfe, 0xff, 0].contains($0) } ?? false
         let value = isXML ? try xml(body) : try json(body)
         guard let value, case .object = value else {

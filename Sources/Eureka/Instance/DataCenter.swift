@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Where an instance runs, which for some places tells its id.
+/// An instance's `dataCenterInfo`. For some clouds it provides the default instance ID.
 struct DataCenter {
     private let name: String
     private let metadata: [(String, JSONValue)]?
@@ -15,7 +15,7 @@ struct DataCenter {
     }
 
     var json: JSONValue {
-        // Clients in Java find the class by this, and know two.
+        // Java clients select the class by this field and know only these two.
         let amazon = "com.netflix.appinfo.AmazonInfo"
         let others = "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo"
         var members: [(String, JSONValue)] = [
@@ -25,7 +25,7 @@ struct DataCenter {
         return .object(members)
     }
 
-    /// The id of an instance that names none; nil: its host's name is it.
+    /// The ID for an instance without `instanceId`; nil if its host name is used.
     var instanceID: String? {
         get throws(APIError) {
             let key: String

@@ -2,11 +2,11 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The body of a registration, checked, and what the store keeps of it. The one mapping for both dialects.
+/// A validated registration body, and its mapping to the store's `Registration` for both dialects.
 struct EurekaInstance: Sendable {
-    /// What the store says of where such registrations came from.
+    /// The `InstanceAttributes.origin` of instances registered through the Eureka API.
     static let origin = "eureka"
-    /// Netflix's own, for registrations that ask for no lease.
+    /// Netflix's default for registrations without a lease duration.
     static let defaultLeaseSeconds: UInt32 = 90
     static let statuses = ["UP", "DOWN", "STARTING", "OUT_OF_SERVICE", "UNKNOWN"]
 
@@ -17,13 +17,13 @@ struct EurekaInstance: Sendable {
     let instanceID: String
     var status: String
     let leaseSeconds: UInt32
-    /// An object; nil when none was given.
+    /// The metadata's fields; nil if none was sent.
     var metadata: [(String, JSONValue)]?
     private let port: Port?
     private let securePort: Port?
     var fields = InstanceFields()
 
-    /// - Parameter path: the application that the path names.
+    /// - Parameter path: The application name in the request path.
     init(parsing body: [UInt8], app path: String, in dialect: Dialect) throws(APIError) {
         try self.init(try BodyReader.instance(in: body), app: path, in: dialect)
     }
@@ -73,15 +73,14 @@ struct EurekaInstance: Sendable {
         .vipAddress, .secureVipAddress, .asgName, .appGroupName, .sid,
     ]
 
-    /// A status as Netflix's clients understand it: what is none of theirs is UNKNOWN, none at all is UP.
+    /// Normalizes a status for Netflix clients. An unknown status is UNKNOWN, and an empty one is UP.
     static func known(status: String) -> String {
         let upper = status.uppercased()
         if upper.isEmpty { return "UP" }
         return statuses.contains(upper) ? upper : "UNKNOWN"
     }
 
-    /// Lets a status that somebody has set stand over the instance's own, unless that says that it is not up: it knows
-    /// best.
+    /// Applies a status override. The instance's own status wins unless it is UP or OUT_OF_SERVICE.
     mutating func override(by text: String) {
         let status = text.isEmpty ? "UNKNOWN" : Self.known(status: text)
         if status == "UNKNOWN" { return }
@@ -90,7 +89,7 @@ struct EurekaInstance: Sendable {
     }
 
     private static func checkRequired(_ fields: InstanceFields, in dialect: Dialect) throws(APIError) {
-        // Netflix finds instances without a virtual address by their application.
+        // Netflix does not require a VIP address; such instances are found by application.
         let required: [InstanceFields.Name] = [.hostName, .ipAddress] + (dialect == .amalgam8 ? [.vipAddress] : [])
         guard let missing = required.first(where: { fields.text($0).isEmpty }) else { return }
         throw APIError(
@@ -105,10 +104,10 @@ struct EurekaInstance: Sendable {
         try APIError.check("metadata", metadata.map { JSONValue.object($0).serialized().count } ?? 0, bound: 1024)
     }
 
-    /// The port that counts: the secure one when it is served, else the other.
+    /// The endpoint to register: the secure port if it is enabled, otherwise the plain port.
     private var endpoint: (type: String, value: String, port: Int) {
         let name = fields.text(.hostName)
-        // An IPv6 address, which has colons itself.
+        // An IPv6 address needs brackets.
         let host = name.contains(":") && !name.hasPrefix("[") ? "[\(name)]" : name
         if let securePort, securePort.isEnabled {
             return ("https", "\(host):\(securePort.number)", securePort.number)
@@ -117,7 +116,7 @@ struct EurekaInstance: Sendable {
         return ("tcp", name, 0)
     }
 
-    /// What the store keeps. The DNS answers with the address; where that is none, with the name.
+    /// The registration to store. It resolves to `ipAddr`, or to `hostName` if `ipAddr` is not an IP address.
     var registration: Registration {
         let endpoint = endpoint
         var host = ServiceHost(text: fields.text(.ipAddress))
@@ -132,7 +131,7 @@ struct EurekaInstance: Sendable {
         return Registration(host: host, port: endpoint.port, instance: attributes)
     }
 
-    /// Amalgam8's tags, which its clients keep in the metadata: parted by commas or semicolons.
+    /// Returns Amalgam8's tags from the metadata, where they are separated by commas or semicolons.
     static func tags(of metadata: [(String, JSONValue)]?) -> [String] {
         guard let value = metadata?.last(where: { $0.0 == "amalgam8.tags" })?.1 else { return [] }
         let text = HeaderText.trimmed(InstanceXML.text(of: value))

@@ -2,15 +2,15 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// One entry as Eureka's clients see it, whichever door wrote it.
+/// An entry as Eureka clients see it, whichever API wrote it.
 struct EurekaView: Sendable {
     let entry: Entry
     let service: String
-    /// Unique within the application: the store's id without the application before it.
+    /// The store's ID without the application prefix. It is unique within the application.
     let instanceID: String
     private let registration: Registration
 
-    /// Nil for entries that are no instance.
+    /// Returns nil if `entry` is not an instance.
     init?(_ entry: Entry) {
         guard let registration = entry.registration, let identity = entry.identity else { return nil }
         self.entry = entry
@@ -27,7 +27,7 @@ struct EurekaView: Sendable {
         return String(decoding: identity.id.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)
     }
 
-    /// A plain SkyDNS value has no status and is answered.
+    /// Returns the stored status. A plain SkyDNS value has none and always resolves, so it counts as `UP`.
     static func storedStatus(of entry: Entry) -> String { entry.instance?.status ?? "UP" }
 
     private func status(in dialect: Dialect) -> String {
@@ -35,8 +35,7 @@ struct EurekaView: Sendable {
         return dialect == .netflix ? EurekaInstance.known(status: stored) : stored
     }
 
-    /// Whether the instance has a virtual address: its own, or the name of its service. There may be several, parted by
-    /// commas.
+    /// Whether the instance has a VIP address. It may have a comma-separated list, and the default is its service name.
     func has(vip: String, isSecure: Bool, in dialect: Dialect) -> Bool {
         let fields = registration.instance.map(InstanceFields.init(of:)) ?? InstanceFields()
         let own = isSecure ? secureVIP(fields) : fields.text(.vipAddress)
@@ -53,13 +52,13 @@ struct EurekaView: Sendable {
 
     private var isSecure: Bool { registration.instance?.endpointType == "https" }
 
-    // MARK: Members
+    // MARK: Fields
 
-    /// The instance as the members of Eureka's JSON.
+    /// Returns the instance's fields in Eureka's JSON form.
     ///
     /// - Parameters:
-    ///   - lease: as it is now; nil when there is none.
-    ///   - action: what became of the instance, in a list of changes; nil: what the last change was.
+    ///   - lease: The current lease; nil if there is none.
+    ///   - action: The `actionType` in a delta; nil uses that of the last change.
     func members(_ lease: LeaseInfo?, action: String? = nil, in dialect: Dialect) -> [(String, JSONValue)] {
         let fields = registration.instance.map(InstanceFields.init(of:)) ?? InstanceFields()
         let host = host
@@ -77,7 +76,7 @@ struct EurekaView: Sendable {
         add(.hostName, .string(host))
         add("app", dialect.shown(app: service))
         add(.ipAddress, .string(host))
-        // Amalgam8 leaves an empty status out.
+        // Amalgam8 omits an empty status.
         if !status.isEmpty { add("status", status) }
         add("overriddenstatus", override.isEmpty ? "UNKNOWN" : override)
         add(.port, Port(number: registration.port, isEnabled: registration.port != 0 && !isSecure).json)
@@ -103,7 +102,7 @@ struct EurekaView: Sendable {
         return members
     }
 
-    /// What clients connect to: the host that the DNS answers with, or the endpoint that it does not understand.
+    /// The host that clients connect to: the one in DNS responses, or the raw endpoint if it could not be parsed.
     private var host: String {
         let text = registration.host.text
         return text.isEmpty ? registration.instance?.endpoint ?? "" : text
@@ -114,7 +113,8 @@ struct EurekaView: Sendable {
         ("name", .string("MyOwn")),
     ])
 
-    /// Amalgam8 has seconds where Netflix has milliseconds. An instance without lease has the length 0.
+    /// Returns `leaseInfo`. Timestamps are seconds for Amalgam8 and milliseconds for Netflix. Without a lease, the
+    /// duration is 0.
     private func leaseMembers(_ lease: LeaseInfo?, _ fields: InstanceFields, in dialect: Dialect) -> JSONValue {
         let counted = lease.map { LeasePolicy.shownSeconds($0.lengthMilliseconds) } ?? 0
         let length = fields.number(.leaseDuration) ?? counted
@@ -134,8 +134,8 @@ struct EurekaView: Sendable {
         return .object(members)
     }
 
-    /// Amalgam8's clients get what was registered. Netflix's read a map of texts and nothing else, and look for the
-    /// class that `@class` names.
+    /// Returns the metadata. Amalgam8 clients get it as registered. Netflix clients accept only a map of strings, and
+    /// try to load the class that `@class` names.
     private func metadata(in dialect: Dialect) -> JSONValue {
         let stored = registration.instance?.metadata.flatMap { try? JSONValue.parse($0) }
         if dialect == .amalgam8 { return stored ?? .object([]) }

@@ -2,8 +2,8 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Reads members of an instance as clients write them: numbers and truths may be texts, since in XML everything is one,
-/// and a list of one thing is that thing, since some libraries write every object as a list and others none.
+/// Reads an instance's fields leniently. Numbers and booleans may be strings, as they always are in XML. A one-element
+/// list counts as that element, since some libraries wrap every object in a list.
 struct FieldReader {
     private let object: JSONValue
     private let path: String
@@ -62,15 +62,15 @@ struct FieldReader {
         return FieldReader(value, path: "\(path)\(name).", failure: failure)
     }
 
-    /// An object whose members have names that clients chose.
+    /// Reads an object with client-defined keys.
     func map(_ name: String) throws(APIError) -> [(String, JSONValue)]? {
         guard let value = object.member(name) else { return nil }
         guard case .object(let members) = value else { throw mismatch(name, value, expected: "an object") }
-        // Clients in Java mark empty maps so.
+        // Java clients mark empty maps with `@class`.
         return members.filter { $0.0 != InstanceFields.className }
     }
 
-    /// A port with its `@enabled`; a bare number is one that counts.
+    /// Reads a port and its `@enabled` flag. A bare number is an enabled port.
     func port(_ name: String, isEnabledByDefault: Bool) throws(APIError) -> Port? {
         guard let value = value(name) else { return nil }
         guard case .object = value else {
@@ -82,7 +82,7 @@ struct FieldReader {
     }
 }
 
-/// A port of an instance, and whether it is served.
+/// An instance's port and whether it is enabled.
 struct Port: Sendable {
     var number: Int
     var isEnabled: Bool

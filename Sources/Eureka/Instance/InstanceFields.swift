@@ -1,9 +1,9 @@
 import JSON
 import RegistryStore
 
-/// The members of an instance that only Eureka has, as its JSON writes them: what the store keeps as `extra`.
+/// The Eureka-specific fields of an instance, in Eureka's JSON form. They are stored as `extra`.
 struct InstanceFields: Sendable {
-    /// Marks the class of an object for clients in Java.
+    /// The field that names an object's class for Java clients.
     static let className = "@class"
 
     enum Name: String, CaseIterable {
@@ -25,24 +25,25 @@ struct InstanceFields: Sendable {
         case asgName
         case appGroupName
         case sid
-        /// When the client says that it changed something last, in Unix milliseconds.
+        /// When the client last changed the instance, by its own clock, in Unix milliseconds.
         case lastDirty = "lastDirtyTimestamp"
-        /// Of the lease; its length is the store's.
+        /// The lease's renewal interval. The lease's duration is tracked by the store.
         case renewalInterval = "renewalIntervalInSecs"
-        /// Of the lease as well, where another registry counts it.
+        /// The lease's duration, stored only for instances mirrored from another server.
         case leaseDuration = "durationInSecs"
-        /// What the last change was, when it was no registration.
+        /// The type of the last change, if it was not a registration.
         case actionType
     }
 
-    /// Those that instances of other doors may have, too.
+    /// The fields that the Eureka API may also set on instances from other APIs.
     private static let ownNames = [Name.overriddenStatus, .lastDirty, .actionType].map(\.rawValue)
 
     private(set) var members: [(String, JSONValue)] = []
 
     init() {}
 
-    /// What an entry has of them. Of what other doors wrote, `extra` is theirs, but for what was changed here.
+    /// Reads the fields from `extra`. For an instance from another API, only `ownNames` are read; the rest belongs to
+    /// that API.
     init(of instance: InstanceAttributes) {
         guard let extra = instance.extra, let value = try? JSONValue.parse(extra), case .object(let members) = value
         else { return }
@@ -52,7 +53,7 @@ struct InstanceFields: Sendable {
         }
     }
 
-    /// Nil takes a member away.
+    /// The value of a field. Setting nil removes it.
     subscript(name: Name) -> JSONValue? {
         get { members.first { $0.0 == name.rawValue }?.1 }
         set {
@@ -66,18 +67,18 @@ struct InstanceFields: Sendable {
         }
     }
 
-    /// The text of a member; empty when there is none.
+    /// Returns a string field; empty if it is missing.
     func text(_ name: Name) -> String { self[name]?.stringValue ?? "" }
 
     func number(_ name: Name) -> Int64? { self[name]?.int64Value }
 
-    /// Notes a change that was no registration, and when the client says that it made it.
+    /// Records a status or metadata change, and the client's `lastDirtyTimestamp` if it is newer.
     mutating func noteChange(_ lastDirty: Int64?) {
         self[.actionType] = .string("MODIFIED")
         if let lastDirty, lastDirty > number(.lastDirty) ?? 0 { self[.lastDirty] = .number("\(lastDirty)") }
     }
 
-    /// What the store keeps of them for an instance. What another door has there stays.
+    /// Returns the `extra` to store, preserving any fields that belong to another API.
     func extra(of instance: InstanceAttributes) -> [UInt8]? {
         var all = members
         if instance.origin != EurekaInstance.origin, let extra = instance.extra,
@@ -90,10 +91,10 @@ struct InstanceFields: Sendable {
 }
 
 extension InstanceAttributes {
-    /// Whether a client of Eureka registered it, here or at a server that is mirrored here.
+    /// Whether a Eureka client registered the instance, here or at a mirrored server.
     var isOfEureka: Bool { origin == EurekaInstance.origin || origin.hasPrefix("\(EurekaInstance.origin)@") }
 
-    /// The same with other values; nil keeps the one that there is.
+    /// Returns a copy with the non-nil arguments replaced.
     func replacing(status: String? = nil, tags: [String]? = nil, metadata: [UInt8]? = nil) -> InstanceAttributes {
         InstanceAttributes(
             service: service, id: id, tags: tags ?? self.tags, status: status ?? self.status,

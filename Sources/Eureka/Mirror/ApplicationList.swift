@@ -3,24 +3,24 @@ import JSON
 package import RegistryStore
 import XML
 
-/// What a server of Eureka answers who reads all its applications, or what has changed there: JSON or XML, and one
-/// thing where lists are usual.
+/// A remote Eureka server's response to `apps` or `apps/delta`, in JSON or XML. A single object is accepted in place of
+/// a list.
 package struct ApplicationList: Sendable {
-    /// Why an answer is no such list.
+    /// The response is not a valid application list.
     package struct Fault: Error, Hashable, Sendable {
-        /// As it goes on after the name of the server.
+        /// The message, which is logged after the server's name.
         package let reason: String
     }
 
     package let instances: [ListedElsewhere]
-    /// The hash code of everything that the server has now; nil where it says none, as Amalgam8's registry.
+    /// The hash code of the server's full list; nil if it sends none, like Amalgam8's registry.
     package let hash: String?
-    /// Whether it tells changes at all.
+    /// Whether the server supports deltas.
     package let hasChanges: Bool
 
     package static let accept = "application/json, application/xml;q=0.5"
 
-    /// More than Eureka's own clients read: some hundred thousand instances.
+    /// The maximum response size. It holds several hundred thousand instances, more than Eureka's own clients read.
     package static let bytesMax = 256 << 20
     private static let limits: XMLLimits = {
         var limits = XMLLimits()
@@ -35,7 +35,7 @@ package struct ApplicationList: Sendable {
         func text(_ names: [String]) -> String? {
             names.lazy.compactMap { whole.member($0) }.first.map { InstanceXML.text(of: $0) }
         }
-        // An empty registry has the empty one.
+        // An empty registry has an empty hash code.
         hash = text(["apps__hashcode", "apps_hashcode"])
         hasChanges = hash != nil && text(["versions__delta", "versions_delta"]) != "-1"
         instances = Self.list(whole.member("application")).flatMap { application in
@@ -44,7 +44,7 @@ package struct ApplicationList: Sendable {
         }
     }
 
-    /// Eureka's hash code of all instances, by which a reader knows whether it has missed something.
+    /// Returns Eureka's hash code of the instances, which shows whether a change was missed.
     package static func hash(of instances: some Sequence<ListedElsewhere>) -> String {
         var counts: [String: Int] = [:]
         for instance in instances { counts[instance.status, default: 0] += 1 }
@@ -69,7 +69,7 @@ package struct ApplicationList: Sendable {
         throw Fault(reason: "did not return a Eureka application list")
     }
 
-    /// The document in the form that the JSON has.
+    /// Converts an XML response to the JSON form.
     private static func xml(_ body: [UInt8]) throws(Fault) -> JSONValue {
         let root: XMLElement
         do throws(XMLError) {
@@ -92,18 +92,18 @@ package struct ApplicationList: Sendable {
     }
 }
 
-/// An instance of another server of Eureka.
+/// An instance listed by a remote Eureka server.
 package struct ListedElsewhere: Hashable, Sendable {
-    /// Application and id, by which lists of changes name it.
+    /// The application and instance ID, which identify it in deltas.
     package let name: String
-    /// In Eureka's words, as hash codes count it.
+    /// The normalized Eureka status, as hash codes count it.
     package let status: String
-    /// In a list of changes: it is there no more.
+    /// Whether a delta reports it as deleted.
     package let isGone: Bool
-    /// What the registry has of it; nil when it is to be left out.
+    /// The registration that mirrors it; nil if it is skipped.
     package let registration: Registration?
-    /// Why it is left out; nil for what that server mirrors itself: it would come back to where it came from, and
-    /// nobody could ever remove it.
+    /// Why it is skipped. Nil for an instance that the remote server itself mirrors, which is skipped silently:
+    /// importing it could create a loop in which it could never be removed.
     package let problem: String?
 
     init(_ value: JSONValue, app: String) {
@@ -124,10 +124,10 @@ package struct ListedElsewhere: Hashable, Sendable {
 }
 
 extension EurekaInstance {
-    /// Whether the server has it from another registry.
+    /// Whether the remote server mirrors this instance from another registry.
     fileprivate var isMirrored: Bool { metadata?.contains { $0.0 == CatalogOrigin.mirrorMark } ?? false }
 
-    /// What a mirror keeps: also how long the lease is there, for that is no matter of our own, and that it is one.
+    /// The registration for a mirrored instance. It also records the remote lease duration and the mirror marker.
     fileprivate var mirror: Registration {
         var copy = self
         copy.fields[.leaseDuration] = .number("\(leaseSeconds)")

@@ -1,9 +1,9 @@
 import NIOCore
 import NIOHPACK
 
-/// One connection of a client with its calls. Lives on the connection's event loop.
+/// The channel handler for one client connection and its calls. Confined to the connection's event loop.
 final class ClientConnection: HTTP2Connection {
-    /// A call under way.
+    /// A call in flight.
     private final class Call: ConnectionStream {
         let stream: GRPCClientStream
         var reader: MessageReader
@@ -22,18 +22,18 @@ final class ClientConnection: HTTP2Connection {
     private let began: EventLoopPromise<Void>
     private var ids: [ObjectIdentifier: UInt32] = [:]
     private var nextID: UInt32 = 1
-    /// Why no more calls are taken.
+    /// The status that new calls fail with, once the connection stops accepting them.
     private var refusal: GRPCStatus?
     private var isShutDown = false
     private var alarm: Scheduled<Void>?
     private var pingSent: NIODeadline?
-    /// Frames that bring no call further: of a second, and all that came while the server takes nothing.
+    /// The number of frames that advanced no call. Reset every second, except while the channel is unwritable.
     private var idleFrames = 0
     private var idleFramesSince = NIODeadline.distantPast
     private static let idleFramesMax = 20_000
 
-    /// - Parameter began: kept when the server speaks HTTP/2; fails, with a `GRPCStatus`, when the connection ends
-    ///   before.
+    /// - Parameter began: Succeeds when the server's first HTTP/2 frame arrives. Fails with a `GRPCStatus` if the
+    ///   connection closes first.
     init(_ configuration: GRPCClientConfiguration, began: EventLoopPromise<Void>) {
         self.configuration = configuration
         self.began = began
@@ -44,7 +44,7 @@ final class ClientConnection: HTTP2Connection {
 
     var isUsable: Bool { refusal == nil && context != nil }
 
-    // MARK: Life
+    // MARK: Lifecycle
 
     override func started(_ context: ChannelHandlerContext) { setAlarm(context) }
 
@@ -71,7 +71,7 @@ final class ClientConnection: HTTP2Connection {
         fail(GRPCStatus(.unavailable, text))
     }
 
-    /// What a server that wants TLS does without a word.
+    /// The error message for a close before the handshake, which is how a TLS server typically rejects plaintext.
     private var closedAtOnce: String {
         "closed by the server before the HTTP/2 handshake"
             + (configuration.scheme == "https" ? "" : "; does it require TLS?")
@@ -82,13 +82,13 @@ final class ClientConnection: HTTP2Connection {
         context.close(mode: mode, promise: promise)
     }
 
-    /// Gives the connection up.
+    /// Fails all calls and closes the connection.
     func fail(_ status: GRPCStatus) {
         shutDown(status)
         context?.close(promise: nil)
     }
 
-    /// Ends all calls, and tells the owner; once.
+    /// Ends all calls. Calls `onClose` the first time, if the handshake had completed.
     private func shutDown(_ status: GRPCStatus) {
         alarm?.cancel()
         alarm = nil
@@ -113,7 +113,7 @@ final class ClientConnection: HTTP2Connection {
         let wait =
             pingSent.map { $0 + TimeAmount(configuration.keepaliveDeadline) - now }
             ?? (lastRead + TimeAmount(interval) - now)
-        // Without calls a silence counts for nothing, however long.
+        // The interval may already have elapsed on a connection without calls. Check again after a full interval.
         let next = now + (wait > .zero ? wait : TimeAmount(interval))
         alarm = context.eventLoop.assumeIsolated().scheduleTask(deadline: next) { self.alarmRang(context) }
     }
@@ -145,7 +145,7 @@ final class ClientConnection: HTTP2Connection {
                 GRPCStatus(.resourceExhausted, "\(streams.count) calls are already in flight on this connection"))
         }
         let id = nextID
-        // After 2^30 calls the connection is worn out.
+        // Stream IDs run out after 2^30 calls.
         nextID += 2
         if nextID > Self.windowMax { refusal = GRPCStatus(.unavailable, "connection has run out of stream IDs") }
         let call = Call(
@@ -186,7 +186,7 @@ final class ClientConnection: HTTP2Connection {
         flushSoon()
     }
 
-    /// Ends a call from this side.
+    /// Ends a call locally and resets its stream.
     func end(_ stream: GRPCClientStream, _ status: GRPCStatus) {
         stream.ended(status)
         guard let call = call(of: stream) else { return }
@@ -198,7 +198,8 @@ final class ClientConnection: HTTP2Connection {
         guard let call = stream as? Call else { return }
         call.deadline?.cancel()
         ids[ObjectIdentifier(call.stream)] = nil
-        // What a server on its way out has not seen is refused. Nothing new to one that has had its status.
+        // A server that is shutting down refuses the streams it has not processed. A call that already has a status
+        // ignores this one.
         if let code { call.stream.ended((code == .refusedStream ? refusal : nil) ?? ClientStatus.of(reset: code)) }
         leaveSoon()
     }
@@ -208,7 +209,7 @@ final class ClientConnection: HTTP2Connection {
         context?.eventLoop.assumeIsolated().execute { self.leave() }
     }
 
-    /// The server has sent GOAWAY, and the last call is over.
+    /// Closes a draining connection once its last call has ended.
     private func leave() {
         guard streams.isEmpty, !isShutDown else { return }
         fail(refusal ?? GRPCStatus(.unavailable, "connection closed"))
@@ -243,7 +244,7 @@ final class ClientConnection: HTTP2Connection {
             }
         } else {
             let http = fields.first(name: ":status") ?? ""
-            // An interim answer (RFC 9110 §15.2) is not the head.
+            // Skip informational responses (RFC 9110 §15.2).
             if !isLast, http.utf8.count == 3, http.hasPrefix("1") { return received(nil) }
             call.hasHead = true
             let type = fields.first(name: "content-type")
@@ -273,19 +274,19 @@ final class ClientConnection: HTTP2Connection {
         }
     }
 
-    /// Ends a call whose answer is none.
+    /// Ends a call whose response is invalid.
     private func refuse(_ call: Call, _ status: GRPCStatus) { conclude(call, status, reset: .cancel) }
 
-    /// - Parameter code: what the server is told; it need not read on, when there is more.
+    /// - Parameter code: The RST_STREAM code to send if either direction of the stream is still open.
     private func conclude(_ call: Call, _ status: GRPCStatus, reset code: HTTP2Code = .noError) {
         call.stream.ended(status)
         if !call.localEnded || !call.remoteEnded { reset(call, code) }
     }
 
-    /// A stream's window grows only as far as its reader follows.
+    /// Applies backpressure: the window is replenished only while the reader keeps up.
     override func wantsMore(of stream: ConnectionStream) -> Bool { (stream as? Call)?.stream.takesMore ?? false }
 
-    /// The reader of a stream has caught up.
+    /// Replenishes the stream's window after its reader has caught up.
     func refill(_ stream: GRPCClientStream) {
         guard let call = call(of: stream) else { return }
         giveWindow(to: call)

@@ -2,7 +2,7 @@ import NIOCore
 import NIOHPACK
 import NIOPosix
 
-/// What the end of a call means to its caller.
+/// Maps trailers, HTTP statuses and transport errors to the status that the caller sees.
 enum ClientStatus {
     static func of(trailers: HPACKHeaders) -> GRPCStatus {
         guard let text = trailers.first(name: "grpc-status") else {
@@ -15,7 +15,7 @@ enum ClientStatus {
         return code == .ok ? .ok : GRPCStatus(code, message)
     }
 
-    /// Why there is no connection, in the system's words.
+    /// Returns a readable description of a connection error.
     static func reason(of error: any Error) -> String {
         if let status = error as? GRPCStatus { return status.message }
         guard let error = error as? NIOConnectionError else { return "\(error)" }
@@ -27,10 +27,10 @@ enum ClientStatus {
         return reasons.joined(separator: "; ")
     }
 
-    /// Whether the other side closed the connection without having read all of what it was sent.
+    /// Whether the error is `ECONNRESET`, meaning that the peer closed the connection with unread data.
     static func isReset(_ error: any Error) -> Bool { (error as? IOError)?.errnoCode == ECONNRESET }
 
-    /// An answer that is not gRPC's (http-grpc-status-mapping.md of the gRPC project).
+    /// Returns the status for a non-gRPC response (http-grpc-status-mapping.md of the gRPC project).
     static func of(http: String, contentType: String?) -> GRPCStatus {
         let code: GRPCStatusCode =
             switch http {
@@ -44,7 +44,7 @@ enum ClientStatus {
         return GRPCStatus(code, "not a gRPC response: HTTP status \(http), content type \(contentType ?? "none")")
     }
 
-    /// A stream that was reset (PROTOCOL-HTTP2.md of the gRPC project, "Errors").
+    /// Returns the status for a reset stream (PROTOCOL-HTTP2.md of the gRPC project, "Errors").
     static func of(reset code: HTTP2Code) -> GRPCStatus {
         let status: GRPCStatusCode =
             switch code {

@@ -2,13 +2,12 @@ import Basics
 package import NIOCore
 import NIOPosix
 
-/// A connection to a gRPC server: calls over one HTTP/2 connection, until it closes. Connects once; whoever needs
-/// another connection makes another client.
+/// A gRPC client that multiplexes calls over one HTTP/2 connection. It does not reconnect; create a new client instead.
 package final class GRPCClient: Sendable {
     private let channel: any Channel
     private let connection: NIOLoopBound<ClientConnection>
     private let configuration: GRPCClientConfiguration
-    /// Done when the server has begun to speak HTTP/2, or with the reason why it never will.
+    /// Succeeds when the server's first HTTP/2 frame arrives, or fails if the connection closes first.
     private let began: EventLoopFuture<Void>
 
     private init(
@@ -21,10 +20,10 @@ package final class GRPCClient: Sendable {
         self.configuration = configuration
     }
 
-    /// Connects. That a server takes the connection says nothing yet: this waits for its first frame, as grpc-go does.
-    /// With TLS 1.3 a server that does not like the client's certificate says so only then.
+    /// Connects and waits for the server's first frame, as grpc-go does. An accepted connection is not enough: with TLS
+    /// 1.3, a rejected client certificate is reported only after the handshake.
     ///
-    /// - Throws: `Unavailable`, with the address and the reason; `Cancelled` when the task is.
+    /// - Throws: `Unavailable` with the address and the reason, or `Cancelled` if the task is cancelled.
     package static func connect(
         host: String, port: Int, configuration: GRPCClientConfiguration = GRPCClientConfiguration(),
         eventLoopGroup: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
@@ -54,7 +53,7 @@ package final class GRPCClient: Sendable {
         return client
     }
 
-    /// Waits for the server's first frame; closes the connection when it does not come in time.
+    /// Waits for the server's first frame, and closes the connection if it does not arrive by `deadline`.
     private func begin(by deadline: NIODeadline) async throws {
         let alarm = channel.eventLoop.scheduleTask(deadline: deadline) { [connection, configuration] in
             let protocols = configuration.scheme == "https" ? "TLS and HTTP/2" : "HTTP/2"
@@ -69,7 +68,7 @@ package final class GRPCClient: Sendable {
         }
     }
 
-    /// Sets up a connection's pipeline; call on its event loop.
+    /// Sets up the channel's pipeline. Must be called on the channel's event loop.
     package convenience init(_ channel: any Channel, _ configuration: GRPCClientConfiguration) throws {
         try configuration.configureTransport?(channel)
         let began = channel.eventLoop.makePromise(of: Void.self)
@@ -85,18 +84,18 @@ package final class GRPCClient: Sendable {
             began: began.futureResult, configuration: configuration)
     }
 
-    /// False once no further call is taken: closed, closing, or told by the server to go elsewhere.
+    /// Whether the connection accepts new calls. False once it is closed or closing, or the server has sent GOAWAY.
     package func isUsable() async -> Bool {
         (try? await channel.eventLoop.submit { [connection] in connection.value.isUsable }.get()) ?? false
     }
 
-    /// Makes a call with one request and one answer.
+    /// Makes a unary call.
     ///
     /// - Parameters:
     ///   - path: `/package.Service/Method`.
-    ///   - metadata: fields for the server, names in lower case.
-    ///   - timeout: for the whole call; the server is told.
-    /// - Throws: the call's status; `Unavailable` when the connection is no more, `Cancelled` when the task is.
+    ///   - metadata: Request metadata, with lowercase names.
+    ///   - timeout: The timeout for the whole call, also sent as `grpc-timeout`.
+    /// - Throws: The call's status, `Unavailable` if the connection is closed, or `Cancelled` if the task is cancelled.
     package func unary(
         _ path: String, _ message: ByteBuffer, metadata: [(String, String)] = [], timeout: Duration? = nil
     ) async throws(GRPCStatus) -> ByteBuffer {
@@ -105,7 +104,7 @@ package final class GRPCClient: Sendable {
         guard let answer = try await stream.next() else {
             throw GRPCStatus(.internalError, "\(path): the server ended the call without a response")
         }
-        // The status is what counts, and it comes after the message.
+        // Read to the end, because the status follows the message.
         if try await stream.next() != nil {
             stream.cancel()
             throw GRPCStatus(.internalError, "\(path): the server sent more than one response")
@@ -113,7 +112,7 @@ package final class GRPCClient: Sendable {
         return answer
     }
 
-    /// Opens a call with messages both ways. To be ended: by reading to its end, or by `cancel`.
+    /// Opens a bidirectional streaming call. The caller must read it to the end or call `cancel`.
     package func stream(
         _ path: String, metadata: [(String, String)] = [], timeout: Duration? = nil
     ) -> GRPCClientStream {
@@ -129,13 +128,13 @@ package final class GRPCClient: Sendable {
             configuration: configuration)
     }
 
-    /// Closes the connection; calls under way end with `Unavailable`.
+    /// Closes the connection. Calls in flight fail with `Unavailable`.
     package func close() async {
         channel.close(promise: nil)
         await closed()
     }
 
-    /// Returns when the connection is closed, by whomever.
+    /// Waits until either side has closed the connection.
     package func closed() async {
         await withCheckedContinuation { continuation in
             channel.closeFuture.whenComplete { _ in continuation.resume() }

@@ -1,33 +1,33 @@
 package import NIOCore
 
-/// How a client connects, and what its connection may cost.
+/// The connection settings and limits of a gRPC client.
 package struct GRPCClientConfiguration: Sendable {
-    /// For the name, the connection, what `configureTransport` adds (a TLS handshake), and the server's first frame.
+    /// The timeout for name resolution, connecting, any TLS handshake and the server's first frame combined.
     package var connectTimeout: Duration = .seconds(2)
-    /// The longest message taken from the server, in bytes.
+    /// The maximum size of a received message, in bytes.
     package var messageBytesMax = 4_194_304
-    /// Calls under way at once; one more ends with `ResourceExhausted`.
+    /// The maximum number of concurrent calls. Further calls fail with `ResourceExhausted`.
     package var callsMax = 1000
-    /// Received messages of a stream that may wait for its reader, in bytes; beyond it the server has to wait.
+    /// The receive window of each stream in bytes, which limits how much is buffered for a slow reader.
     package var streamWindow = 1_048_576
-    /// Unsent bytes of one stream above which `send` waits.
+    /// The number of unsent bytes on a stream at which `send` suspends.
     package var unsentBytesHigh = 65_536
-    /// While calls are under way, the server is pinged when it has been silent for so long; nil: never. etcd closes
-    /// connections that ping more often than every 5 s.
+    /// How long the server may be silent during calls before it is pinged. Nil disables pings. etcd closes connections
+    /// that ping more often than every 5 s.
     package var keepaliveInterval: Duration? = .seconds(10)
-    /// Pings without calls, too. etcd closes connections that do (its `PermitWithoutStream` is off).
+    /// Whether to ping when no calls are in flight. etcd closes connections that do (its `PermitWithoutStream` is off).
     package var keepaliveWithoutCalls = false
-    /// After a ping without any byte from the server for so long, the connection is given up.
+    /// How long to wait for any data after a ping before closing the connection.
     package var keepaliveDeadline: Duration = .seconds(5)
-    /// `:authority`; nil: host and port.
+    /// The `:authority` header. Defaults to the host and port.
     package var authority: String?
-    /// `http` or `https`, as `configureTransport` has it.
+    /// `https` if `configureTransport` adds TLS, otherwise `http`.
     package var scheme = "http"
     package var userAgent = "regdns-grpc"
-    /// Puts handlers in front of HTTP/2, such as TLS; called on the connection's event loop. An error that they tell
-    /// by `errorCaught` ends the connection, with its description as the reason.
+    /// Adds handlers such as TLS in front of HTTP/2. Called on the connection's event loop. An error that they fire
+    /// through `errorCaught` closes the connection and becomes the status message.
     package var configureTransport: (@Sendable (any Channel) throws -> Void)?
-    /// Told once, when a connection that was made is no more: why.
+    /// Called once with the reason when an established connection closes.
     package var onClose: (@Sendable (GRPCStatus) -> Void)?
 
     package init() {}

@@ -1,7 +1,7 @@
 package import NIOCore
 import Synchronization
 
-/// What a call begins with.
+/// The request headers and timeout of a call.
 struct ClientCallHead: Sendable {
     let fields: FieldBlock
     let timeout: Duration?
@@ -21,9 +21,9 @@ struct ClientCallHead: Sendable {
     }
 }
 
-/// The client's side of a call. Messages are read by one task at a time, and sent by one.
+/// The client side of a call. At most one task may read at a time, and one may send.
 ///
-/// What the server sends waits here up to the stream's flow-control window; then the server waits.
+/// Received messages are buffered up to the stream's flow-control window.
 package final class GRPCClientStream: Sendable {
     private struct State {
         var messages = CircularBuffer<ByteBuffer>()
@@ -31,7 +31,7 @@ package final class GRPCClientStream: Sendable {
         var waitingBytes = 0
         var end: GRPCStatus?
         var reader: CheckedContinuation<Void, Never>?
-        /// Bytes sent that flow control holds back.
+        /// The number of bytes passed to `send` that flow control is holding back.
         var unsentBytes = 0
         var sender: CheckedContinuation<Void, Never>?
     }
@@ -67,11 +67,11 @@ package final class GRPCClientStream: Sendable {
         eventLoop.execute { body(self, self.connection.value) }
     }
 
-    // MARK: For who makes the call
+    // MARK: Caller API
 
-    /// Sends a message; waits while the server does not take what was sent before.
+    /// Sends a message, suspending while too many earlier bytes are unsent. Cancelling the task cancels the call.
     ///
-    /// - Throws: the status, when the call has ended; `Cancelled`, and the call is, when the task is.
+    /// - Throws: The call's status if it has ended, or `Cancelled` if the task is cancelled.
     package func send(_ message: ByteBuffer) async throws(GRPCStatus) {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
@@ -94,15 +94,15 @@ package final class GRPCClientStream: Sendable {
         onLoop { stream, connection in connection.send(message, on: stream) }
     }
 
-    /// Tells the server that no more messages come.
+    /// Half-closes the stream to signal that no more messages follow.
     package func finishSending() { onLoop { stream, connection in connection.finishSending(on: stream) } }
 
-    /// The next message; nil when the call has ended well. Messages that came before the end are given first.
+    /// Returns the next message, or nil once the call has ended with `OK`. Buffered messages are returned before the
+    /// status. Cancelling the task cancels the call.
     ///
-    /// Runs where its caller does: an actor that reads what has come need not queue up for each message behind all
-    /// tasks that are ready to run.
+    /// Runs in the caller's isolation, so an actor can drain buffered messages without being rescheduled for each one.
     ///
-    /// - Throws: the call's status when it is not `OK`; `Cancelled`, and the call is, when the task is.
+    /// - Throws: The call's status if it is not `OK`, or `Cancelled` if the task is cancelled.
     package func next(isolation: isolated (any Actor)? = #isolation) async throws(GRPCStatus) -> ByteBuffer? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
@@ -127,19 +127,19 @@ package final class GRPCClientStream: Sendable {
             return (message, before >= window / 2 && state.waitingBytes < window / 2, state.messagesRead)
         }
         if refill { onLoop { stream, connection in connection.refill(stream) } }
-        // Whatever else the actor does gets its turn while messages never end.
+        // Yield now and then, so that a busy stream does not starve the actor's other work.
         if number.isMultiple(of: Self.messagesInARow) { await Task.yield() }
         return message
     }
 
-    /// Ends the call; harmless when it has ended.
+    /// Cancels the call. Does nothing if it has already ended.
     package func cancel() { onLoop { stream, connection in connection.end(stream, .cancelledHere) } }
 
-    // MARK: For the connection
+    // MARK: Called by the connection
 
     var hasEnded: Bool { state.withLock { $0.end != nil } }
 
-    /// False when the reader is so far behind that the server must wait.
+    /// False while the reader is so far behind that the window should not be replenished.
     var takesMore: Bool { state.withLock { $0.waitingBytes < window / 2 } }
 
     func received(_ message: ByteBuffer) {

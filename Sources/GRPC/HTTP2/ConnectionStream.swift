@@ -1,33 +1,33 @@
 import NIOCore
 
-/// One stream of a connection, as HTTP/2 sees it; whoever uses it adds what it is for. Lives on the event loop.
+/// The HTTP/2 state of one stream. Subclasses add application state. Confined to the event loop.
 class ConnectionStream {
-    /// What waits until the other side takes it.
+    /// A pending write of data or headers.
     struct Piece {
         var data = ByteBuffer()
         var fields: FieldBlock?
         var isLast: Bool
-        /// Told whether the data was sent; may be told after the stream has ended.
+        /// Called with whether the data was sent, possibly after the stream has closed.
         var whenTaken: ((Bool) -> Void)?
     }
 
-    /// Up to here data is joined to what waits before it.
+    /// New data is appended to the previous pending write if that is at most this large.
     static let joinedBytesMax = 16_384
 
     final let id: UInt32
-    /// The other side has said its last.
+    /// Whether the peer has sent END_STREAM.
     final var remoteEnded = false
-    /// This side has, and all of it is sent.
+    /// Whether this side has written END_STREAM.
     final var localEnded = false
     final var isClosed = false
-    /// False while the other side takes no more streams.
+    /// False while the stream is queued behind the peer's concurrent stream limit.
     final var isOpen = true
     final var sendWindow = 0
     final var receiveWindow = 0
-    /// What a `content-length` leaves to come.
+    /// The number of body bytes still expected, if there was a `content-length`.
     final var bodyLeft: Int?
     final var pieces: [Piece] = []
-    /// It is among those that wait for their turn.
+    /// Whether the stream is in the round-robin send queue.
     final var isInTurn = false
 
     init(id: UInt32) { self.id = id }

@@ -1,9 +1,9 @@
-/// Fields as HPACK has them (RFC 7541), ready to be sent on any connection: each is written out, none is remembered. So
-/// the fields of most answers are written once for all.
+/// An HPACK-encoded header block (RFC 7541). It uses only literals without indexing, so it can be encoded once and sent
+/// on any connection.
 struct FieldBlock: Sendable {
     private(set) var bytes: [UInt8] = []
 
-    /// - Parameter fields: names in lower case, those that begin with a colon first.
+    /// - Parameter fields: Headers with lowercase names, pseudo-headers first.
     init(_ fields: [(String, String)]) {
         bytes.reserveCapacity(fields.reduce(0) { $0 + $1.0.utf8.count + $1.1.utf8.count + 3 })
         for (name, value) in fields { add(name, value) }
@@ -16,7 +16,7 @@ struct FieldBlock: Sendable {
         add(value)
     }
 
-    /// A text as it is, behind its length (§5.2).
+    /// Appends a length-prefixed string literal without Huffman coding (§5.2).
     private mutating func add(_ text: String) {
         let count = text.utf8.count
         if count < 127 {

@@ -1,14 +1,14 @@
 import NIOCore
 import NIOHPACK
 
-/// What the other side says, by RFC 9113: §4 and §6 on frames, §5 on streams.
+/// Handles incoming frames (RFC 9113 §4 and §6) and stream states (§5).
 extension HTTP2Connection {
-    /// Takes all whole frames, and keeps the rest. A server takes no more while its answers wait for the socket: a
-    /// frame of a few bytes may ask for thousands.
+    /// Processes all complete frames and buffers the rest. A server pauses while the channel is unwritable, because a
+    /// small frame can trigger a large response.
     func receive(_ read: ByteBuffer) {
         var bytes = read
         if var before = unread {
-            // With one owner it grows in place.
+            // Drop the second reference to avoid a copy on write.
             unread = nil
             before.writeBuffer(&bytes)
             bytes = before
@@ -31,7 +31,7 @@ extension HTTP2Connection {
             receive(head, payload)
             if isUnflushed { flush() }
         }
-        // A few bytes that wait must not keep alive the buffer of the whole read that they came in.
+        // Copy the remainder so that it does not retain the whole read buffer.
         if !isOver, bytes.readableBytes > 0 { unread = ByteBuffer(bytes: bytes.readableBytesView) }
     }
 
@@ -60,15 +60,15 @@ extension HTTP2Connection {
         }
     }
 
-    /// Ends a stream that the other side has broken the rules of. That counts as if it had reset the stream: the work
-    /// behind it is as lost (CVE-2025-8671).
+    /// Resets a stream after a protocol violation by the peer. This counts as a reset by the peer, because it wastes
+    /// the same work (CVE-2025-8671).
     private func breakOff(_ id: UInt32, _ code: HTTP2Code) {
         if let stream = streams[id] { reset(stream, code) } else { writeReset(id, code) }
         received(nil)
         receivedReset()
     }
 
-    /// What is between the padding (§6.1); nil when that is longer than the frame.
+    /// Returns the payload without padding (§6.1), or nil if the padding is longer than the frame.
     private func withoutPadding(_ head: FrameHead, _ payload: ByteBuffer) -> ByteBuffer? {
         guard head.has(FrameHead.padded) else { return payload }
         var rest = payload
@@ -84,14 +84,14 @@ extension HTTP2Connection {
         }
         receiveWindow -= head.length
         guard receiveWindow >= 0 else { return goAway(.flowControlError, "connection flow-control window exceeded") }
-        // No window bounds frames that bring nothing.
+        // Flow control does not limit empty frames, so count them as control frames.
         if data.readableBytes == 0, !head.has(FrameHead.endStream) { received(nil) }
         if let stream = streams[head.stream] {
             receive(data, isLast: head.has(FrameHead.endStream), of: head.length, on: stream)
         } else if head.stream > lastStreamID {
             return goAway(.protocolError, "DATA on an idle stream")
         } else if head.length < 64 {
-            // The stream was ended while this was on its way. Large frames are bounded by the window.
+            // The stream closed while this frame was in flight. Flow control already limits large frames.
             received(nil)
         }
         guard !isOver, receiveWindow < connectionWindow / 2 else { return }
@@ -114,7 +114,7 @@ extension HTTP2Connection {
         giveWindow(to: stream)
     }
 
-    /// Gives the other side back what was read of a stream's window, half a window at a time.
+    /// Sends WINDOW_UPDATE for a stream once more than half of its window has been consumed.
     func giveWindow(to stream: ConnectionStream) {
         guard !isOver, !stream.isClosed, !stream.remoteEnded, stream.receiveWindow < streamWindow / 2,
             wantsMore(of: stream)
@@ -127,7 +127,7 @@ extension HTTP2Connection {
         if stream.localEnded, stream.remoteEnded { close(stream, nil) }
     }
 
-    // MARK: Fields
+    // MARK: Headers
 
     private func receiveHeaders(_ head: FrameHead, _ payload: ByteBuffer) {
         guard head.stream != 0, var bytes = withoutPadding(head, payload),
@@ -144,7 +144,7 @@ extension HTTP2Connection {
         guard var block else { return goAway(.protocolError, "CONTINUATION without HEADERS") }
         self.block = nil
         block.frames += 1
-        // Fields count for more than their octets here do.
+        // The header list limit counts decoded size plus overhead, so it also serves as a limit on the encoded block.
         guard block.frames <= Self.continuationsMax,
             block.bytes.readableBytes + payload.readableBytes <= decoder.maxHeaderListSize
         else { return goAway(.enhanceYourCalm, "too many CONTINUATION frames") }
@@ -153,12 +153,13 @@ extension HTTP2Connection {
         receive(&block.bytes, isLast: block.isLast, on: block.stream)
     }
 
-    /// Takes a whole block. Also that of a stream which is over: it changes what the decoder remembers.
+    /// Handles a complete header block. Blocks for closed streams are decoded too, because they update the HPACK
+    /// dynamic table.
     private func receive(_ bytes: inout ByteBuffer, isLast: Bool, on id: UInt32) {
         guard let block = read(&bytes) else { return }
         let fields = block.fields
         if let stream = streams[id] {
-            // After its data a request has nothing but trailers, and they are the end (§8.1).
+            // A second header block in a request must be trailers that end the stream (§8.1).
             let isInOrder = !isServer || isLast && !fields.contains { $0.name.utf8.first == UInt8(ascii: ":") }
             guard !stream.remoteEnded else { return breakOff(id, .streamClosed) }
             guard isInOrder, !isLast || (stream.bodyLeft ?? 0) == 0 else { return breakOff(id, .protocolError) }
@@ -166,7 +167,7 @@ extension HTTP2Connection {
             received(fields, isLast: isLast, on: stream)
             closeWhenDone(stream)
         } else if id <= lastStreamID {
-            // It was ended while this was on its way.
+            // The stream closed while this block was in flight.
             received(nil)
         } else if isServer, id % 2 == 1 {
             lastStreamID = id
@@ -176,7 +177,7 @@ extension HTTP2Connection {
         }
     }
 
-    /// Nil when the connection is over for it.
+    /// Decodes a header block. On failure, sends GOAWAY and returns nil.
     private func read(_ bytes: inout ByteBuffer) -> ReceivedFields? {
         if let last, last.isSame(as: bytes) { return last }
         let octets = bytes
@@ -192,7 +193,7 @@ extension HTTP2Connection {
         return nil
     }
 
-    // MARK: The rest
+    // MARK: Control frames
 
     private func receiveReset(_ head: FrameHead, _ payload: ByteBuffer) {
         guard head.length == 4, let code = payload.getInteger(at: payload.readerIndex, as: UInt32.self) else {
@@ -216,7 +217,7 @@ extension HTTP2Connection {
         while let (number, value) = rest.readMultipleIntegers(as: (UInt16, UInt32).self) {
             guard take(SettingName(rawValue: number), Int(value)) else { return }
         }
-        // Once, however often it was said: streams may be many.
+        // Apply only the final value, because this visits every stream.
         if firstWindow != window { widenAll(by: firstWindow - window) }
         guard !isOver else { return }
         if !isAnswer { writeHead(.settings, flags: FrameHead.ack, length: 0) }
@@ -227,7 +228,7 @@ extension HTTP2Connection {
         received(.settings)
     }
 
-    /// False when the connection is over for it.
+    /// Applies one setting. Returns false if that caused a connection error.
     private func take(_ name: SettingName?, _ value: Int) -> Bool {
         switch name {
         case .headerTableSize: owesTableSize = owesTableSize || value < HPACKDecoder.maxDynamicTableSize
@@ -263,7 +264,7 @@ extension HTTP2Connection {
         }
         received(.goAway)
         wentAway(HTTP2Code(number: code), String(buffer: rest))
-        // Those that a server has not seen will not be answered.
+        // The server will not process streams above the last stream ID.
         guard !isServer else { return }
         for stream in Array(streams.values) where stream.id > last & 0x7fff_ffff { close(stream, .refusedStream) }
     }

@@ -1,15 +1,15 @@
 import NIOCore
 
-/// What this side says on a stream, within the windows of the other one (RFC 9113 §5.2).
+/// Sends frames subject to the peer's flow-control windows (RFC 9113 §5.2).
 extension HTTP2Connection {
-    /// Begins a stream of a server, whose fields have come.
+    /// Registers a stream and initializes its windows.
     func add(_ stream: ConnectionStream) {
         stream.sendWindow = firstWindow
         stream.receiveWindow = streamWindow
         streams[stream.id] = stream
     }
 
-    /// Begins a stream of a client; it waits where the server takes no more.
+    /// Opens a client stream, or queues it if the server's concurrent stream limit is reached.
     func open(_ stream: ConnectionStream, _ fields: FieldBlock) {
         add(stream)
         lastStreamID = stream.id
@@ -36,7 +36,8 @@ extension HTTP2Connection {
         }
     }
 
-    /// - Parameter whenTaken: told true when the data has gone to the socket, false when it never will.
+    /// - Parameter whenTaken: Called with true when the data has been written to the socket, or false if it never will
+    ///   be.
     func sendData(
         _ data: ByteBuffer, isLast: Bool = false, on stream: ConnectionStream, whenTaken: ((Bool) -> Void)? = nil
     ) {
@@ -50,8 +51,8 @@ extension HTTP2Connection {
         takeTurns()
     }
 
-    /// Sends a number of one octet, one of four, and data in one frame. False, and nothing is done, where anything has
-    /// to wait.
+    /// Writes a one-byte and a four-byte prefix and the data as one frame. Returns false without writing if the frame
+    /// would have to be queued.
     func sendAtOnce(_ octet: UInt8, _ number: UInt32, _ data: ByteBuffer, on stream: ConnectionStream) -> Bool {
         let count = 5 + data.readableBytes
         guard !stream.isClosed, !isOver, isFree(stream, for: count) else { return false }
@@ -63,7 +64,7 @@ extension HTTP2Connection {
         return true
     }
 
-    /// Whether so much data can go out at once, in one frame.
+    /// Whether `count` bytes can be sent immediately in one frame.
     private func isFree(_ stream: ConnectionStream, for count: Int) -> Bool {
         guard stream.pieces.isEmpty, stream.isOpen else { return false }
         return count == 0
@@ -71,10 +72,10 @@ extension HTTP2Connection {
                 && context?.channel.isWritable == true
     }
 
-    /// Ends a stream at once; what waits of it is dropped.
+    /// Resets a stream and drops its pending writes.
     func reset(_ stream: ConnectionStream, _ code: HTTP2Code) {
         guard !stream.isClosed else { return }
-        // What the other side has not heard of need not end.
+        // The peer does not know about a stream that is still queued.
         if stream.isOpen { writeReset(stream.id, code) }
         close(stream, code)
     }
@@ -94,18 +95,18 @@ extension HTTP2Connection {
         if !unopened.isEmpty { openMore() }
     }
 
-    // MARK: Turns
+    // MARK: Round-robin scheduling
 
-    /// Has a stream wait for its turn, if it waits for nothing else.
+    /// Adds a stream to the send queue if it has pending writes and an open window.
     func queue(_ stream: ConnectionStream) {
         guard !stream.isInTurn, stream.isOpen, stream.sendWindow > 0, !stream.pieces.isEmpty else { return }
         stream.isInTurn = true
-        // Streams that ended while they waited would gather behind a window that stays shut.
+        // Prune closed streams, which would otherwise accumulate while the connection window is exhausted.
         if turns.count > 2 * streams.count + 16 { turns.removeAll { $0.isClosed } }
         turns.append(stream)
     }
 
-    /// Sends what the windows let through, a frame of each stream in turn.
+    /// Sends as much as flow control allows, one frame per stream in rotation.
     func takeTurns() {
         while sendWindow > 0, context?.channel.isWritable == true, let stream = turns.popFirst() {
             stream.isInTurn = false
@@ -114,7 +115,7 @@ extension HTTP2Connection {
         }
     }
 
-    /// Sends a frame of what waits, with all that follows it and needs no window.
+    /// Sends at most one DATA frame, along with adjacent pending writes that need no window.
     private func advance(_ stream: ConnectionStream) {
         var hasSentData = false
         while let piece = stream.pieces.first, !isOver {
@@ -156,7 +157,7 @@ extension HTTP2Connection {
     private func write(_ fields: FieldBlock, isLast: Bool, on stream: ConnectionStream) {
         var bytes = fields.bytes[...]
         if owesTableSize {
-            // A table of no size, as the first thing of a block (RFC 7541 §4.2, §6.3).
+            // Start the block with a dynamic table size update to 0 (RFC 7541 §4.2, §6.3).
             bytes = [0x20] + bytes
             owesTableSize = false
         }

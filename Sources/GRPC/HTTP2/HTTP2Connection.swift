@@ -1,50 +1,51 @@
 import NIOCore
 import NIOHPACK
 
-/// One connection that speaks HTTP/2 (RFC 9113), either side of it: frames, fields, streams and their windows. What the
-/// streams are for is its subclasses' business. Lives on the connection's event loop.
+/// The base handler for either side of an HTTP/2 connection (RFC 9113). It handles frames, headers, streams and flow
+/// control; subclasses give streams their meaning. Confined to the connection's event loop.
 ///
-/// There is no channel and no pipeline for a stream, and no object for a frame: what is sent is written into one
-/// buffer, which goes out when the frames of a read are done with, else at the end of the event loop's turn.
+/// There are no child channels or frame objects. Frames are written into one buffer, which is flushed after a read has
+/// been processed or at the end of the event loop tick.
 ///
-/// Subclasses are told in the middle of things: what they send is written at once, and may close its stream at once.
+/// Subclass hooks are called synchronously during frame processing. Anything they send is written immediately and may
+/// close the stream reentrantly.
 class HTTP2Connection: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = Never
     typealias OutboundOut = ByteBuffer
 
     static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
-    /// What each side takes unless it says otherwise.
+    /// The protocol's default maximum frame size.
     static let frameBytesMax = 16_384
     static let usualWindow = 65_535
     static let windowMax = 0x7fff_ffff
-    /// CONTINUATION frames of one block.
+    /// The maximum number of CONTINUATION frames in one header block.
     static let continuationsMax = 5
-    /// Bytes to be sent that are gathered before the channel gets them.
+    /// The size at which the output buffer is written to the channel.
     private static let gatheredBytesMax = 65_536
 
     final let isServer: Bool
-    /// Windows that the other side is given.
+    /// The receive windows advertised to the peer.
     final let streamWindow: Int
     final let connectionWindow: Int
     private let settings: [(SettingName, Int)]
 
     final var context: ChannelHandlerContext?
     final var streams: [UInt32: ConnectionStream] = [:]
-    /// The greatest that was opened.
+    /// The highest stream ID opened so far.
     final var lastStreamID: UInt32 = 0
-    /// GOAWAY with an error is written, or the channel is closed: nothing is read any more.
+    /// True after an error GOAWAY or after the channel has closed. No more frames are processed.
     final var isOver = false
 
     // Reading.
     final var unread: ByteBuffer?
     final var hasPreface: Bool
-    /// The other side's first frame, its SETTINGS (§3.4), has come.
+    /// Whether the peer's initial SETTINGS frame (§3.4) has arrived.
     final var hasBegun = false
     final var decoder: HPACKDecoder
-    /// The last block.
+    /// The most recently decoded header block, reused if the next one is identical.
     final var last: ReceivedFields?
-    /// A block of fields whose end is still to come.
+    /// A header block that is waiting for CONTINUATION frames.
     final var block: (stream: UInt32, isLast: Bool, bytes: ByteBuffer, frames: Int)?
     final var receiveWindow: Int
     final var isReading = false
@@ -56,25 +57,25 @@ class HTTP2Connection: ChannelDuplexHandler {
     final var sendWindow = usualWindow
     final var firstWindow = usualWindow
     final var streamsMax = Int.max
-    /// The other side remembers fewer fields than it might, and is to be told that none are meant to be remembered.
+    /// Whether the peer reduced its HPACK table size, so the next header block must start with a size update.
     final var owesTableSize = false
-    /// Streams that wait for nothing but their turn.
+    /// The round-robin queue of streams that are ready to send.
     final var turns = CircularBuffer<ConnectionStream>()
-    /// Streams that wait until the other side takes more of them.
+    /// Streams queued behind the peer's concurrent stream limit.
     final var unopened: [ConnectionStream] = []
     final var output = ByteBuffer()
     final var taken: [(Bool) -> Void] = []
-    /// The greatest stream that GOAWAY has named.
+    /// The last stream ID sent in a GOAWAY frame.
     private var lastTaken = UInt32.max
     private var usualBytes = 256
-    /// The channel has got something that is to go out.
+    /// Whether the channel has writes that have not been flushed.
     final private(set) var isUnflushed = false
     private var isFlushScheduled = false
     private var hasStarted = false
 
     init(isServer: Bool, streamWindow: Int, connectionWindow: Int, fieldBytesMax: Int, settings: [(SettingName, Int)]) {
         self.isServer = isServer
-        // The other side may fill its usual window before it hears of this one.
+        // The peer may use the whole default window before it receives our SETTINGS.
         self.streamWindow = max(streamWindow, Self.usualWindow)
         self.connectionWindow = connectionWindow
         self.settings = settings + [(.initialWindowSize, self.streamWindow), (.maxHeaderListSize, fieldBytesMax)]
@@ -87,35 +88,35 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     // MARK: For subclasses
 
-    /// The connection is there.
+    /// Called when the channel becomes active.
     func started(_ context: ChannelHandlerContext) {}
-    /// The other side speaks HTTP/2.
+    /// Called when the peer's initial SETTINGS frame arrives.
     func begun() {}
-    /// A client has opened a stream.
+    /// Called when a client opens a stream.
     func opened(_ id: UInt32, _ fields: ReceivedFields, isLast: Bool) {}
     func received(_ fields: HPACKHeaders, isLast: Bool, on stream: ConnectionStream) {}
     func received(_ data: ByteBuffer, isLast: Bool, on stream: ConnectionStream) {}
-    /// A frame that moves no stream, or is none of HTTP/2's.
+    /// Called for a control frame, or with nil for an unknown or useless frame.
     func received(_ kind: FrameKind?) {}
     func receivedReset() {}
     func wentAway(_ code: HTTP2Code, _ text: String) {}
-    /// Whether more of a stream is of use.
+    /// Returns whether to replenish the stream's receive window.
     func wantsMore(of stream: ConnectionStream) -> Bool { true }
-    /// Data, or the last frame, has left flow control.
+    /// Called when data or END_STREAM has passed flow control.
     func sent(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {}
     func sentReset(_ code: HTTP2Code) {}
-    /// A stream is over, by whichever side.
+    /// Called when a stream closes.
     ///
-    /// - Parameter code: nil when both sides have said their last.
+    /// - Parameter code: The reset code, or nil if both sides sent END_STREAM.
     func closed(_ stream: ConnectionStream, _ code: HTTP2Code?) {}
-    /// The connection is at its end: GOAWAY is sent.
+    /// Called after GOAWAY has been sent for a connection error.
     func failed(_ code: HTTP2Code, _ reason: String) {}
-    /// All frames of a read are done with.
+    /// Called when all frames of a read have been processed.
     func finishedReading() {}
-    /// The time for what must not be done in the middle of things.
+    /// Called after a flush, to run work that was deferred to avoid reentrancy.
     func settle() {}
 
-    // MARK: Life
+    // MARK: Lifecycle
 
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
@@ -154,7 +155,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         context.close(mode: mode, promise: promise)
     }
 
-    /// Ends the connection with a reason, at once.
+    /// Sends GOAWAY and fails the connection immediately.
     final func goAway(_ code: HTTP2Code, _ reason: String) {
         guard !isOver else { return }
         writeGoAway(code, reason)
@@ -163,7 +164,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         failed(code, reason)
     }
 
-    /// Takes all streams out when the connection is no more.
+    /// Removes and returns all streams when the connection closes.
     final func takeStreams() -> [ConnectionStream] {
         isOver = true
         unread = nil
@@ -179,7 +180,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         return all
     }
 
-    /// A stream gets and sends nothing more.
+    /// Marks a stream as closed and fails its pending writes.
     final func leave(_ stream: ConnectionStream) {
         stream.isClosed = true
         let pieces = stream.pieces
@@ -189,8 +190,8 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     // MARK: Reading
 
-    /// Nothing is read from a client that does not read: its requests would only pile up answers. A client always
-    /// reads: if both sides waited for each other, neither would go on.
+    /// A server stops reading while the channel is unwritable, because responses would pile up. A client always reads;
+    /// otherwise the two sides could deadlock.
     func read(context: ChannelHandlerContext) {
         if !isServer || context.channel.isWritable { context.read() } else { isReadHeldBack = true }
     }
@@ -230,7 +231,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         flushNow()
     }
 
-    /// Takes the frames that had to wait for the socket.
+    /// Processes the frames that were buffered while the channel was unwritable.
     private func takeRest() {
         let isWithinRead = isReading
         isReading = true
@@ -240,7 +241,7 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     // MARK: Writing
 
-    /// Has what was written go out after this turn of the event loop, together with what else is written in it.
+    /// Schedules a flush for the end of this event loop tick, so that writes are coalesced.
     final func flushSoon() {
         guard !isReading, !isFlushScheduled, let context else { return }
         isFlushScheduled = true
@@ -262,7 +263,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         context?.flush()
     }
 
-    /// Gives the channel what was written.
+    /// Writes the output buffer to the channel without flushing.
     private func handOver() {
         guard output.readableBytes > 0, let context else { return }
         let bytes = output
@@ -286,7 +287,7 @@ class HTTP2Connection: ChannelDuplexHandler {
         } else if output.readableBytes >= Self.gatheredBytesMax {
             handOver()
         }
-        // Two numbers cost half of what the fields cost one by one.
+        // Two integer writes cost half as much as writing each field separately.
         let start = UInt64(length) << 40 | UInt64(kind.rawValue) << 32 | UInt64(flags) << 24 | UInt64(stream >> 8)
         output.writeInteger(start)
         output.writeInteger(UInt8(truncatingIfNeeded: stream))
@@ -299,7 +300,7 @@ class HTTP2Connection: ChannelDuplexHandler {
 
     final func writeGoAway(_ code: HTTP2Code, _ reason: String = "") {
         writeHead(.goAway, length: 8 + reason.utf8.count)
-        // Never more than was said before (§6.8).
+        // The last stream ID must never increase (§6.8).
         lastTaken = min(lastTaken, isServer ? lastStreamID : 0)
         output.writeMultipleIntegers(lastTaken, code.number)
         output.writeString(reason)

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// Why a stream or a connection ends (RFC 9113 §7).
+/// An HTTP/2 error code (RFC 9113 §7).
 struct HTTP2Code: Sendable, Equatable, CustomStringConvertible {
     let number: UInt32
 
@@ -25,34 +25,34 @@ struct HTTP2Code: Sendable, Equatable, CustomStringConvertible {
     var description: String { number < Self.names.count ? Self.names[Int(number)] : "error \(number)" }
 }
 
-/// RFC 9113 §6.
+/// An HTTP/2 frame type (RFC 9113 §6).
 enum FrameKind: UInt8 {
     case data, headers, priority, rstStream, settings, pushPromise, ping, goAway, windowUpdate, continuation
 }
 
-/// RFC 9113 §6.5.2.
+/// An HTTP/2 setting identifier (RFC 9113 §6.5.2).
 enum SettingName: UInt16 {
     case headerTableSize = 1
     case enablePush, maxConcurrentStreams, initialWindowSize, maxFrameSize, maxHeaderListSize
 }
 
-/// The nine octets that each frame begins with (RFC 9113 §4.1).
+/// The nine-byte frame header (RFC 9113 §4.1).
 struct FrameHead {
     static let bytes = 9
     static let endStream: UInt8 = 1
-    /// Of SETTINGS and PING.
+    /// The ACK flag of SETTINGS and PING.
     static let ack: UInt8 = 1
     static let endHeaders: UInt8 = 4
     static let padded: UInt8 = 8
     static let priority: UInt8 = 0x20
 
     let length: Int
-    /// Nil: to be ignored.
+    /// Nil for an unknown frame type, which must be ignored.
     let kind: FrameKind?
     let flags: UInt8
     let stream: UInt32
 
-    /// Nil when the octets are not all there.
+    /// Returns nil if the header is incomplete.
     init?(_ bytes: ByteBuffer) {
         let start = bytes.readerIndex
         guard let first = bytes.getInteger(at: start, as: UInt32.self),

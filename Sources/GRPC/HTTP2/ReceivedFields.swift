@@ -1,24 +1,24 @@
 import NIOCore
 import NIOHPACK
 
-/// A block of fields that was read. Clients that say the same in each request are read once.
+/// A decoded header block, reused when a client sends identical headers in consecutive requests.
 final class ReceivedFields {
     let fields: HPACKHeaders
-    /// What they are to a server; nil when no request may begin so.
+    /// The block parsed as request headers, or nil if it is malformed.
     lazy var request = RequestFields(fields)
-    /// Nil when the same octets may mean something else the next time.
+    /// The encoded block, or nil if it modifies the dynamic table and therefore cannot be reused.
     private let octets: ByteBuffer?
 
-    /// - Parameter octets: what the fields were read from.
+    /// - Parameter octets: The encoded block that `fields` was decoded from.
     init(_ fields: HPACKHeaders, from octets: ByteBuffer) {
         self.fields = fields
         self.octets = Self.changesTable(octets.readableBytesView) ? nil : ByteBuffer(bytes: octets.readableBytesView)
     }
 
-    /// Whether a block that follows at once says the same.
+    /// Whether `block`, received directly after this one, decodes to the same headers.
     func isSame(as block: ByteBuffer) -> Bool { octets == block }
 
-    /// Whether reading a block changes what the reader remembers (RFC 7541 §6).
+    /// Whether decoding the block modifies the HPACK dynamic table (RFC 7541 §6).
     private static func changesTable(_ octets: ByteBufferView) -> Bool {
         var place = octets.startIndex
         while place < octets.endIndex {
@@ -34,7 +34,7 @@ final class ReceivedFields {
         return false
     }
 
-    /// A number that begins in the last bits of an octet (§5.1).
+    /// Decodes an HPACK integer with a prefix of `bits` bits (§5.1).
     private static func number(_ octets: ByteBufferView, _ place: inout Int, bits: Int) -> Int {
         guard place < octets.endIndex else { return 0 }
         let most = 1 << bits - 1

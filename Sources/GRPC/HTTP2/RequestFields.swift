@@ -1,7 +1,6 @@
 import NIOHPACK
 
-/// The fields of a request that HTTP/2 and gRPC give a meaning. One object for all requests of a connection that say
-/// the same.
+/// The request headers that HTTP/2 and gRPC interpret. Consecutive requests with identical headers share one instance.
 final class RequestFields {
     private(set) var method = ""
     private(set) var scheme = ""
@@ -11,13 +10,13 @@ final class RequestFields {
     private(set) var encoding: String?
     private(set) var timeout: String?
     private(set) var bodyLength: Int?
-    /// As HTTP/2 counts them (RFC 9113 §6.5.2).
+    /// The header list size as defined by RFC 9113 §6.5.2.
     private(set) var bytes = 0
-    /// What serves the path, once that was looked up.
+    /// The cached route lookup for `path`.
     var handler: GRPCMethod?
 
-    /// Nil when the request is malformed (RFC 9113 §8.1.1): by a name or a value that HTTP/1.1 would read otherwise, by
-    /// fields of a connection, by pseudo-header fields that are missing, unknown, twice there, or not at the start.
+    /// Returns nil if the request is malformed (RFC 9113 §8.1.1): it has an invalid name or value, a
+    /// connection-specific header, or a missing, unknown, duplicate or misplaced pseudo-header.
     init?(_ fields: HPACKHeaders) {
         var pseudo = 0, isAtStart = true
         for (name, value, _) in fields {
@@ -44,7 +43,7 @@ final class RequestFields {
     }
 
     private func take(_ name: String, _ value: String) -> Bool {
-        // Few names have a meaning: to tell most of them by their length costs nothing.
+        // Switching on the length rules out most names without a string comparison.
         switch name.utf8.count {
         case 2: return name != "te" || value == "trailers"
         case 7: return name != "upgrade"
@@ -65,7 +64,7 @@ final class RequestFields {
         return true
     }
 
-    /// A token without capitals, after the colon that it may begin with.
+    /// Whether the bytes are a lowercase token, optionally preceded by a colon.
     private static func isName(_ octets: Span<UInt8>) -> Bool {
         let start = octets.count > 0 && octets[0] == UInt8(ascii: ":") ? 1 : 0
         guard octets.count > start else { return false }

@@ -1,10 +1,10 @@
 import NIOCore
 
-/// Tells a client that works from one that floods: frames that cost us work and move no call are paid from a credit
-/// that time and our own answers refill.
+/// A token bucket that detects floods of control frames. Each frame that advances no call costs one token; elapsed time
+/// and sent frames add tokens.
 ///
-/// Pings are excused by answers because gRPC clients measure bandwidth by a ping for what they receive; window updates
-/// because reading causes them. A client that pings every few seconds never comes near.
+/// Sent frames earn tokens because gRPC clients react to received data with window updates and bandwidth-estimation
+/// pings. A client that pings every few seconds stays far below the limit.
 struct ControlBudget {
     private static let perFrameSent = 4
 
@@ -22,7 +22,7 @@ struct ControlBudget {
 
     mutating func sentFrame() { credit = min(bound, credit + Self.perFrameSent) }
 
-    /// Takes the price of one frame; false when the credit is used up.
+    /// Spends one token. Returns false if none is left.
     mutating func spend(now: @autoclosure () -> NIODeadline) -> Bool {
         if credit == 0 {
             let now = now()

@@ -1,7 +1,7 @@
 package import Basics
 package import NIOCore
 
-/// Serves gRPC calls on connections that others accept.
+/// Serves gRPC on connections that the caller accepts.
 package struct GRPCServer: Sendable {
     let routes: GRPCRoutes
     let configuration: GRPCServerConfiguration
@@ -9,23 +9,23 @@ package struct GRPCServer: Sendable {
     package let metrics = GRPCMetrics()
 
     /// - Parameters:
-    ///   - routes: what is served; without routes every call is `Unimplemented`.
-    ///   - held: the memory that requests and answers share with other connections.
+    ///   - routes: The methods to serve. Any other call fails with `Unimplemented`.
+    ///   - held: The memory budget for requests and responses, shared by all connections.
     package init(routes: GRPCRoutes, configuration: GRPCServerConfiguration, held: HeldBytes) {
         self.routes = routes
         self.configuration = configuration
         self.held = held
     }
 
-    /// Adds HTTP/2 and the calls to the end of a connection's pipeline; call on its event loop. The client's preface
-    /// is still to be read.
+    /// Appends the HTTP/2 and gRPC handler to a channel's pipeline. Must be called on the channel's event loop, before
+    /// the client's preface has been consumed.
     ///
-    /// The handlers keep their own deadlines. `ChannelShouldQuiesceEvent` has them end the calls and the connection.
+    /// The handler enforces its own timeouts, and drains the connection on `ChannelShouldQuiesceEvent`.
     ///
     /// - Parameters:
-    ///   - requests: answers what is no gRPC call by its content type; nil: that is refused.
-    ///   - farewell: ends the connection once the last frame, GOAWAY, is flushed: by a plain close the client might
-    ///     never see it. Called at most once, on the event loop.
+    ///   - requests: Handles requests whose content type is not gRPC. If nil, they are rejected.
+    ///   - farewell: Closes the connection gracefully after GOAWAY has been flushed, because a plain close could
+    ///     discard that frame. Called at most once, on the event loop.
     package func configure(
         _ channel: any Channel, requests: (any HTTP2Requests)? = nil, farewell: @escaping (any Channel) -> Void
     ) throws {

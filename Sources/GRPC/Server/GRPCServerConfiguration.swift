@@ -1,34 +1,36 @@
-/// What the connections of a gRPC server may cost.
+/// The limits and timeouts of a gRPC server's connections.
 package struct GRPCServerConfiguration: Sendable {
-    /// The longest request message, in bytes; 2 MiB is etcd's.
+    /// The maximum size of a request message, in bytes. The default of 2 MiB matches etcd.
     package var messageBytesMax = 2_097_152
-    /// Calls under way on one connection.
+    /// The maximum number of concurrent streams per connection.
     package var streamsMax = 4096
-    /// Bytes of a request's fields, as HTTP/2 counts them.
+    /// The maximum header list size of a request, as defined by HTTP/2.
     package var headerBytesMax = 16_384
-    /// Unsent bytes of one call above which its handler is asked to wait, and below which it may go on.
+    /// The high and low watermarks for a call's unsent bytes, at which its stream becomes unwritable and writable
+    /// again.
     package var unsentBytesHigh = 65_536
     package var unsentBytesLow = 16_384
-    /// Bytes of requests and answers that one connection may hold.
+    /// The maximum memory for requests and responses per connection, in bytes.
     package var connectionHeldBytesMax = 67_108_864
-    /// For a request to arrive whole, from its first byte.
+    /// The time allowed for a complete request to arrive, from its first byte.
     package var receivingDeadline: Duration = .seconds(30)
-    /// For a client to take something of what waits for it.
+    /// How long a client may go without reading any pending response data.
     package var sendingDeadline: Duration = .seconds(30)
-    /// Without a call.
+    /// How long a connection without calls may stay idle.
     package var idleDeadline: Duration = .seconds(300)
-    /// After so long without a byte from a client with calls under way it is pinged; then it has so long to answer.
+    /// How long a client with calls in flight may be silent before it is pinged. It must then respond within
+    /// `keepaliveDeadline`.
     package var keepaliveInterval: Duration = .seconds(120)
     package var keepaliveDeadline: Duration = .seconds(20)
-    /// How often deadlines are looked at.
+    /// How often timeouts are checked.
     package var checkInterval: Duration = .seconds(5)
-    /// Control frames (PING, SETTINGS, PRIORITY, WINDOW_UPDATE) and tiny DATA frames beyond those that answers account
-    /// for: at once, and per second.
+    /// The burst size and rate for control frames (PING, SETTINGS, PRIORITY, WINDOW_UPDATE) and tiny DATA frames,
+    /// beyond the allowance that responses earn.
     package var controlFramesMax = 1000
     package var controlFramesPerSecond = 100
-    /// RST_STREAM frames in ten seconds.
+    /// The maximum number of RST_STREAM frames in ten seconds.
     package var resetsMax = 2000
-    /// How streams with messages both ways end when the server goes down.
+    /// The status that streaming calls end with when the server shuts down.
     package var drainStatus = GRPCStatus(.unavailable, "etcdserver: server stopped")
 
     package init() {}

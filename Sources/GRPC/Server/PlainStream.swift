@@ -1,22 +1,22 @@
 import Basics
 import NIOCore
 
-/// A request that is no gRPC call, as the connection sees it. Lives on the connection's event loop.
+/// The stream of a plain HTTP request, as opposed to a gRPC call. Confined to the connection's event loop.
 final class PlainStream: ConnectionStream, HTTP2Stream {
-    /// What the bookkeeping of a request is taken to cost, in bytes, its fields not counted.
+    /// The estimated memory overhead of a request in bytes, excluding its headers.
     static let ownBytes = 2_048
 
     private weak var connection: ServerConnection?
-    /// Set until `closed` was called.
+    /// The request's handler. Nil after `closed` has been called.
     var request: (any HTTP2Request)?
-    /// The last frame of the answer is written, perhaps not sent.
+    /// Whether the last frame of the response has been queued. It may not have been sent yet.
     var isFinished = false
-    /// Bytes that are counted as held until the stream closes.
+    /// The bytes charged to the memory budget until the stream closes.
     let heldBytes: Int
-    /// Bytes of the answer that wait for the client, and since when nothing of them went.
+    /// The response bytes waiting for the client, and the time when it last made progress.
     var unsentBytes = 0
     var unsentSince = NIODeadline.distantPast
-    /// It is being closed since the client takes nothing.
+    /// Whether the stream is being reset because the client stopped reading.
     var isUnread = false
 
     init(id: UInt32, connection: ServerConnection, heldBytes: Int) {

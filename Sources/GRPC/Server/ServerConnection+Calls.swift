@@ -2,9 +2,9 @@ import NIOCore
 import NIOHPACK
 
 extension ServerConnection {
-    // MARK: The request
+    // MARK: Requests
 
-    /// A call begins, or what is none is answered in the words of grpc-go.
+    /// Starts a call. Invalid calls are rejected with the same messages as in grpc-go.
     func begin(_ fields: RequestFields, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32) {
         guard let context else { return }
         let answerType = CallFields.answerType(to: fields.contentType)
@@ -81,7 +81,7 @@ extension ServerConnection {
                 case .streaming(let handler):
                     handler.received(message)
                 case .collecting:
-                    // As grpc-go: one message is the request, whatever follows.
+                    // As in grpc-go, the first message is the request and the rest is ignored.
                     stream.request = message
                     stream.reader.drop()
                     if !stream.remoteEnded { ready.append(stream) }
@@ -97,7 +97,7 @@ extension ServerConnection {
         countRequest(stream)
     }
 
-    /// Counts what is held of a request that is not whole.
+    /// Charges the buffered request bytes to the memory budget and updates the receive timer.
     private func countRequest(_ stream: ServerStream) {
         guard !stream.isFinished else { return }
         let bytes = stream.reader.bufferedBytes + (stream.request?.readableBytes ?? 0)
@@ -118,7 +118,7 @@ extension ServerConnection {
         stream.heldRequestBytes = bytes
     }
 
-    /// The client has said its last.
+    /// Handles END_STREAM from the client.
     func requestEnded(_ stream: ServerStream) {
         switch stream.work {
         case .collecting:
@@ -135,9 +135,9 @@ extension ServerConnection {
         }
     }
 
-    // MARK: The answer
+    // MARK: Responses
 
-    /// Has a whole request answered. It stays counted as held until the call ends.
+    /// Runs the handler for a complete request. The request stays charged to the memory budget until the call ends.
     func answer(_ stream: ServerStream) {
         guard case .collecting(let method, let call) = stream.work, let request = stream.request else { return }
         stream.request = nil
@@ -172,7 +172,7 @@ extension ServerConnection {
         guard let context else { return }
         let eventLoop = context.eventLoop
         let bound = NIOLoopBound((self, stream), eventLoop: eventLoop)
-        // Owned by the stream: cancelled when the call ends, by whichever side.
+        // The stream owns this task and cancels it when either side ends the call.
         let task = Task {
             let result: Result<ByteBuffer, GRPCStatus>
             do throws(GRPCStatus) {
@@ -197,7 +197,7 @@ extension ServerConnection {
             metrics.count { $0.memoryOverLimit += 1 }
             return finish(stream, Self.outOfMemory)
         }
-        // Let go with the request.
+        // Released together with the request's bytes.
         stream.heldRequestBytes += response.readableBytes
         let eventLoop = context.eventLoop
         let bound = NIOLoopBound((self, stream), eventLoop: eventLoop)
@@ -213,7 +213,7 @@ extension ServerConnection {
     private func answered(_ stream: ServerStream, _ result: Result<ByteBuffer, GRPCStatus>) {
         switch stream.work {
         case .answering, .waiting: break
-        // The call has ended meanwhile.
+        // The call has already ended.
         case .beginning, .collecting, .streaming, .finished: return
         }
         switch result {
@@ -231,7 +231,7 @@ extension ServerConnection {
         return true
     }
 
-    /// Writes a message; it counts as held until flow control lets it go.
+    /// Writes a message. It is charged to the memory budget until it passes flow control.
     func send(_ message: ByteBuffer, on stream: ServerStream) {
         guard let context else { return }
         let length = message.readableBytes
@@ -243,7 +243,7 @@ extension ServerConnection {
         }
     }
 
-    /// Sends messages in order, as many together as a frame holds.
+    /// Sends messages in order, packing as many into each frame as fit.
     func send(_ messages: [ByteBuffer], on stream: ServerStream) {
         guard let context else { return }
         var rest = messages[...]
@@ -264,10 +264,10 @@ extension ServerConnection {
         }
     }
 
-    /// The largest frame that clients take if they do not ask for others.
+    /// HTTP/2's default maximum frame size.
     private static let togetherBytesMax = 16_384
 
-    /// Has a number of octets sent that are counted as held.
+    /// Charges `count` bytes to the memory budget, sends the response headers if needed, and then calls `send`.
     private func send(_ count: Int, messages: Int, on stream: ServerStream, _ send: () -> Void) {
         guard let context, !stream.isFinished else { return }
         guard held.hold(count) else {
@@ -286,9 +286,9 @@ extension ServerConnection {
         if hadNothing, stream.unsentBytes > 0 { stream.unsentSince = context.eventLoop.now }
     }
 
-    /// Ends a call from this side; what was sent before still goes out.
+    /// Ends a call with a status. Messages that are already queued are still sent.
     ///
-    /// - Parameter offersEncodings: names what would have been understood, to who sent something compressed.
+    /// - Parameter offersEncodings: Whether to add `grpc-accept-encoding`, for a client that sent a compressed message.
     func finish(_ stream: ServerStream, _ status: GRPCStatus, offersEncodings: Bool = false) {
         guard !stream.isFinished else { return }
         if stream.headSent {
@@ -300,7 +300,7 @@ extension ServerConnection {
         }
     }
 
-    /// Answers what is no gRPC call.
+    /// Rejects a request that is not a gRPC call.
     private func refuse(_ stream: ServerStream, _ http: Int, _ status: GRPCStatus) {
         metrics.count { $0.notCalls += 1 }
         finish(stream, status, CallFields.trailersOnly(status, contentType: CallFields.contentType, http: http))
@@ -323,12 +323,12 @@ extension ServerConnection {
 }
 
 extension GRPCRoutes {
-    /// The method of a path. As grpc-go, it does not insist on the first slash.
+    /// Returns the method for a path. As in grpc-go, the leading slash is optional.
     func method(_ path: String) -> GRPCMethod? {
         methods[path] ?? (path.utf8.first == UInt8(ascii: "/") ? nil : methods["/" + path])
     }
 
-    /// Why a path leads nowhere, in the words of grpc-go.
+    /// Returns grpc-go's status for a path that matches no method.
     func whyNot(_ path: String) -> GRPCStatus {
         let name = path.utf8.first == UInt8(ascii: "/") ? path.dropFirst() : path[...]
         guard let slash = name.lastIndex(of: "/") else {

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// What is looked at every few seconds, for all calls at once: a timer for each would cost more than most calls.
+/// Checks the timeouts of all calls every few seconds. A timer per call would cost more than most calls do.
 extension ServerConnection {
     func startChecking(_ context: ChannelHandlerContext) {
         check = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(configuration.checkInterval)) {
@@ -34,7 +34,7 @@ extension ServerConnection {
             metrics.count { $0.deadlinesReceiving += 1 }
             finish(stream, GRPCStatus(.deadlineExceeded, "the request did not arrive in time"))
         }
-        // Bytes that wait for the connection's turn wait for this client all the same.
+        // This includes bytes blocked by the connection window, which the same client controls.
         if stream.unsentBytes > 0, now - stream.unsentSince > TimeAmount(configuration.sendingDeadline) {
             metrics.count { $0.deadlinesSending += 1 }
             stream.status = .resourceExhausted
@@ -42,7 +42,7 @@ extension ServerConnection {
         }
     }
 
-    /// Clients with calls under way that have gone without a word are found by a ping.
+    /// Pings a silent client that has calls in flight, and closes the connection if it does not respond.
     private func checkKeepalive(_ context: ChannelHandlerContext, now: NIODeadline) {
         if let pingSent {
             guard now - pingSent > TimeAmount(configuration.keepaliveDeadline) else { return }

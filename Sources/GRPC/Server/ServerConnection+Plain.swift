@@ -2,13 +2,13 @@ import Basics
 import NIOCore
 import NIOHPACK
 
-/// Requests that are no gRPC calls: others answer them, the connection keeps their streams.
+/// Plain HTTP requests: the connection manages their streams, and `requests` produces the responses.
 extension ServerConnection {
-    /// How long a client that has its answer may go on with its request. One that reads the reset together with the
-    /// answer may forget the answer, as curl 7.88 does.
+    /// How long a client may keep sending after the response is complete, before its stream is reset. Some clients,
+    /// such as curl 7.88, discard a response that they read together with the reset.
     static let unwantedTime = TimeAmount.milliseconds(100)
 
-    /// Hands a request on.
+    /// Creates the stream for a plain request and passes it to `requests`.
     func begin(
         _ fields: RequestFields, _ headers: HPACKHeaders, isEnd: Bool, id: UInt32, for requests: any HTTP2Requests
     ) {
@@ -40,7 +40,7 @@ extension ServerConnection {
         if isLast { stream.request?.ended() }
     }
 
-    // MARK: The answer
+    // MARK: Responses
 
     func send(status: Int, _ fields: [(name: String, value: String)], isLast: Bool, on stream: PlainStream) {
         guard !stream.isFinished, stream.request != nil else { return }
@@ -59,14 +59,14 @@ extension ServerConnection {
         flushSoon()
     }
 
-    /// Ends a stream without the rest of its answer.
+    /// Resets a stream and drops the rest of its response.
     func breakOff(_ stream: PlainStream, _ code: HTTP2Code) {
         stream.isFinished = true
         reset(stream, code)
         flushSoon()
     }
 
-    // MARK: The end
+    // MARK: Closing
 
     func checkDeadline(of stream: PlainStream, now: NIODeadline) {
         guard stream.unsentBytes > 0, now - stream.unsentSince > TimeAmount(configuration.sendingDeadline) else {
@@ -92,7 +92,7 @@ extension ServerConnection {
         context.eventLoop.assumeIsolated().scheduleTask(in: Self.unwantedTime) { self.endRequest(of: stream) }
     }
 
-    /// The answer is complete and the client still sends: it need not (RFC 9113 §8.1).
+    /// Stops a client that is still sending after the response is complete (RFC 9113 §8.1).
     private func endRequest(of stream: PlainStream) {
         guard !stream.remoteEnded else { return }
         reset(stream, .noError)

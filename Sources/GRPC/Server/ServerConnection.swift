@@ -2,21 +2,21 @@ import Basics
 import NIOCore
 import NIOHPACK
 
-/// One connection of a server with all its calls. Lives on the connection's event loop.
+/// The channel handler for one server connection and its calls. Confined to the connection's event loop.
 ///
-/// What comes in one read is answered with one write.
+/// The responses to one read are sent in one write.
 final class ServerConnection: HTTP2Connection {
     enum Phase {
         case serving
-        /// GOAWAY is sent, the calls under way go on.
+        /// GOAWAY has been sent, and calls in flight may finish.
         case draining
-        /// The last frame is written.
+        /// The last frame has been written.
         case ended
     }
 
-    /// DATA frames below this that complete nothing are tiny.
+    /// DATA frames smaller than this count against the flood limit, unless they start a message or end the stream.
     static let tinyBytes = 64
-    /// Unsent bytes of all calls above which their handlers are asked to wait.
+    /// The total of unsent bytes at which all streams of the connection become unwritable.
     static let connectionUnsentHigh = 4_194_304
 
     let server: GRPCServer
@@ -27,24 +27,24 @@ final class ServerConnection: HTTP2Connection {
     private let farewell: (any Channel) -> Void
 
     private(set) var phase = Phase.serving
-    /// Who answers requests that are no gRPC calls; nil: they are refused.
+    /// Handles requests that are not gRPC calls. If nil, they are rejected.
     let requests: (any HTTP2Requests)?
     var held: HeldHere
     var unsentBytes = 0
-    /// Some handler waits because of what other calls have not sent.
+    /// Whether a stream became unwritable because of the connection-wide limit on unsent bytes.
     var isBlockedAsAWhole = false
     private var budget: ControlBudget
     private var resets = 0
     private var resetsSince: NIODeadline
 
-    // What must not be done where it is found out, in the middle of a write.
-    /// Calls whose request is whole while the end of their stream may follow in the same read.
+    // Work that is discovered during a read or write and deferred to avoid reentrancy.
+    /// Calls with a complete request, held until the end of the read because END_STREAM may still follow.
     var ready: [ServerStream] = []
     private var ended: [ServerStream] = []
     private var unblocked: [ServerStream] = []
     private var closing: [any GRPCStreamHandler] = []
 
-    // Deadlines; see `ServerConnection+Deadlines`.
+    // Timeouts; see `ServerConnection+Deadlines`.
     var pingSent: NIODeadline?
     var check: Scheduled<Void>?
 
@@ -69,7 +69,7 @@ final class ServerConnection: HTTP2Connection {
             settings: [(.maxConcurrentStreams, server.configuration.streamsMax)])
     }
 
-    // MARK: Life
+    // MARK: Lifecycle
 
     override func started(_ context: ChannelHandlerContext) { startChecking(context) }
 
@@ -83,7 +83,7 @@ final class ServerConnection: HTTP2Connection {
         self.context = nil
     }
 
-    /// Ends everything that lives here, once.
+    /// Closes all streams and releases their resources. Idempotent.
     private func end() {
         phase = .ended
         check?.cancel()
@@ -106,7 +106,8 @@ final class ServerConnection: HTTP2Connection {
         }
     }
 
-    /// No more calls; those with one answer go on, the others are told to go elsewhere.
+    /// Starts a graceful shutdown: refuses new calls, lets unary calls finish, and ends streaming calls with
+    /// `drainStatus`.
     private func drain() {
         guard phase == .serving else { return }
         phase = .draining
@@ -152,7 +153,7 @@ final class ServerConnection: HTTP2Connection {
     }
 
     override func received(_ kind: FrameKind?) {
-        // The text has gRPC clients ping less often.
+        // gRPC clients recognize this text and ping less often.
         spend(kind == .ping ? "too_many_pings" : "too many control frames")
     }
 
@@ -188,7 +189,7 @@ final class ServerConnection: HTTP2Connection {
             return
         }
         if data.readableBytes < Self.tinyBytes, !isLast, !call.isFinished {
-            // Small messages are paid back by their answers; pieces of one are not.
+            // A small whole message is not charged, because it advances the call. Fragments are.
             let completes = call.reader.bufferedBytes == 0 && data.readableBytes >= MessageFraming.prefixBytes
             if !completes { spend("too many small frames") }
             guard phase != .ended else { return }
@@ -202,7 +203,7 @@ final class ServerConnection: HTTP2Connection {
         if let request = stream as? PlainStream { request.request?.ended() }
     }
 
-    /// Whether the rest of a request is of use.
+    /// Returns whether the rest of the request is still needed.
     override func wantsMore(of stream: ConnectionStream) -> Bool {
         if let call = stream as? ServerStream { return !call.isFinished }
         return (stream as? PlainStream)?.isFinished == false
@@ -211,7 +212,7 @@ final class ServerConnection: HTTP2Connection {
     // MARK: Writing
 
     override func sent(_ bytes: Int, isLast: Bool, on stream: ConnectionStream) {
-        // Who has an answer come in crumbs, by small windows, pays for each.
+        // Tiny frames forced by a small window earn no tokens, so the client pays for each window update.
         if isLast || bytes >= Self.tinyBytes || stream.pieces.isEmpty { budget.sentFrame() }
         guard let call = stream as? ServerStream else {
             if let request = stream as? PlainStream { sent(bytes, isLast: isLast, on: request) }
@@ -230,7 +231,7 @@ final class ServerConnection: HTTP2Connection {
         if code != .noError { metrics.count { $0.streamsReset += 1 } }
     }
 
-    /// Does what was found out in the middle of writes.
+    /// Runs the work that was deferred during writes.
     override func settle() {
         guard phase != .ended else { return }
         if isBlockedAsAWhole, unsentBytes <= Self.connectionUnsentHigh / 2 {
@@ -242,7 +243,7 @@ final class ServerConnection: HTTP2Connection {
             let (answered, unblocked) = (ended, unblocked)
             ended = []
             self.unblocked = []
-            // The answer is complete and the client still sends: it need not (RFC 9113 §8.1).
+            // Stop clients that are still sending after the response is complete (RFC 9113 §8.1).
             for stream in answered where !stream.remoteEnded { reset(stream, .noError) }
             for stream in unblocked where stream.isBlocked && !stream.isFinished {
                 stream.isBlocked = false

@@ -1,23 +1,23 @@
 import NIOCore
 
-/// One call as the server sees it. Lives on the connection's event loop.
+/// The server side of one call. Confined to the connection's event loop.
 final class ServerStream: ConnectionStream, GRPCServerStream {
-    /// Whose turn it is.
+    /// The state of the call.
     enum Work {
-        /// Its fields are being read.
+        /// The request headers are being processed.
         case beginning
-        /// The request of a call with one answer is arriving, or has arrived.
+        /// The request of a unary call is arriving or has arrived.
         case collecting(GRPCMethod, GRPCCall)
-        /// A task answers.
+        /// A task is producing the response.
         case answering(Task<Void, Never>)
-        /// The answer is made, and waits for what must happen before.
+        /// The response is ready and is held until its `wait` callback fires.
         case waiting
         case streaming(any GRPCStreamHandler)
-        /// The last frame of the answer is written, perhaps not sent.
+        /// The trailers have been queued. They may not have been sent yet.
         case finished
     }
 
-    /// What the bookkeeping of a call is taken to cost, in bytes, with fields of the usual length.
+    /// The estimated memory overhead of a call with typical headers, in bytes.
     static let ownBytes = 512
 
     let answerType: String
@@ -26,23 +26,23 @@ final class ServerStream: ConnectionStream, GRPCServerStream {
 
     var work = Work.beginning
     var reader: MessageReader
-    /// The request of a call with one answer, once it is whole.
+    /// The request of a unary call, once it is complete.
     var request: ByteBuffer?
-    /// The end that was written, for the counters.
+    /// The status that was sent, for metrics.
     var status: GRPCStatusCode?
     var headSent = false
-    /// Set until `closed` was called.
+    /// The handler of a streaming call. Nil once the stream has closed.
     var handler: (any GRPCStreamHandler)?
 
-    /// Bytes of the answer that wait for the client, and since when nothing of them went.
+    /// The response bytes waiting for the client, and the time when it last made progress.
     var unsentBytes = 0
     var unsentSince = NIODeadline.distantPast
     var isBlocked = false
-    /// Since when the rest of a message, or a request, has been missing.
+    /// When the server started waiting for the rest of the current message or request.
     var receivingSince: NIODeadline?
-    /// Bytes of the request that are counted as held.
+    /// The request bytes charged to the memory budget.
     var heldRequestBytes = 0
-    /// Bytes that are counted as held until the stream closes.
+    /// The overhead charged to the memory budget until the stream closes.
     let ownBytes: Int
     var deadline: Scheduled<Void>?
 

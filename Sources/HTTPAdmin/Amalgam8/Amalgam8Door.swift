@@ -1,7 +1,7 @@
 package import HTTPServer
 package import RegistryStore
 
-/// The native admin API: Amalgam8's registry v1, and what regdns adds to it.
+/// The HTTP API: Amalgam8's registry API v1 with regdns extensions.
 package struct Amalgam8Door: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
@@ -10,9 +10,9 @@ package struct Amalgam8Door: Sendable {
     private let names: DNSNames?
 
     /// - Parameters:
-    ///   - writer: takes what clients write: the registry, or the external store that it is the copy of.
-    ///   - feed: serves `/api/v1/events`.
-    ///   - names: what the DNS answers; nil: nothing is said of it.
+    ///   - writer: The target of writes: the registry, or the external store that it mirrors.
+    ///   - feed: Serves `/api/v1/events`.
+    ///   - names: Looks up DNS names. If nil, responses omit them.
     package init(
         registry: Registry, writer: any RegistryWriter, leases: LeasePolicy, feed: EventFeed, names: DNSNames? = nil
     ) {
@@ -79,8 +79,8 @@ package struct Amalgam8Door: Sendable {
         return answer
     }
 
-    /// Replaces what an id stands for. The id must exist and must not belong to an etcd door, whose clients would not
-    /// know that their value changed.
+    /// Replaces an existing instance. Instances written through the etcd API are rejected, because etcd clients would
+    /// not expect their value to change.
     private func update(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
         let body = try RegistrationBody(parsing: invocation.call.body)
         let id = invocation.parameters[0]
@@ -101,7 +101,7 @@ package struct Amalgam8Door: Sendable {
         let key = registry.layout.primaryKey(service: body.service, id: id)
         var intents = [Intent]()
         if key != entry.key {
-            // Another service: the entry moves, in one revision.
+            // The service name changed, so move the entry to its new key in one revision.
             intents.append(.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists]))
         }
         let preconditions: [Precondition] = key == entry.key ? [.exists] : []
@@ -115,7 +115,7 @@ package struct Amalgam8Door: Sendable {
         guard let entry = try await find(invocation.parameters[0], in: invocation.namespace, failing: failure) else {
             throw APIError(.gone, failure, detail: APIError.nobody)
         }
-        // As in the original, whose catalogs are read only.
+        // As in Amalgam8, instances discovered from a source are read-only.
         if let origin = entry.catalogOrigin { throw APIError(.gone, failure, detail: APIError.kept(by: origin)) }
         let intent = Intent.delete(namespace: invocation.namespace, key: entry.key, preconditions: [.exists])
         try await apply([intent], failing: failure)
@@ -131,7 +131,8 @@ package struct Amalgam8Door: Sendable {
         return HTTPAnswer(status: .ok)
     }
 
-    /// Most requests are heartbeats, and most of those find the store free. Nil when this one has to wait.
+    /// The fast path for heartbeats, which usually find the store unlocked. Returns nil if the renewal would have to
+    /// wait.
     private func renewAtOnce(_ invocation: Invocation) throws(APIError) -> HTTPAnswer? {
         do throws(RegistryError) {
             let isDone = try writer.renewAtOnce(namespace: invocation.namespace, id: invocation.parameters[0])
@@ -149,7 +150,7 @@ package struct Amalgam8Door: Sendable {
         let request: LeaseRequest =
             switch lease {
             case nil: .permanent
-            // An instance that was taken out of service on purpose does not run out.
+            // An instance that was deliberately taken out of service does not expire.
             case let length? where body.status == "OUT_OF_SERVICE": .suspended(milliseconds: length)
             case let length?: .own(milliseconds: length)
             }
@@ -159,7 +160,7 @@ package struct Amalgam8Door: Sendable {
             value: .registration(body.registration(id: id)), lease: request, preconditions: preconditions)
     }
 
-    /// The entry of an id, which another node may have registered a moment ago.
+    /// Returns the entry for an ID. On a miss it checks upstream, because another node may have just registered it.
     private func find(_ id: String, in namespace: Namespace, failing message: String) async throws(APIError) -> Entry? {
         if let entry = registry.entry(namespace: namespace, id: id) { return entry }
         try await writer.seek([id], in: namespace, failing: message)
@@ -260,7 +261,7 @@ package struct Amalgam8Door: Sendable {
         }
     }
 
-    /// Keys of the tenant whose values mean nothing to the DNS: what one looks for when a name is missing.
+    /// Lists the tenant's keys whose values are not valid service records, to help debug a name that does not resolve.
     private func listSkipped(_ namespace: Namespace) -> HTTPAnswer {
         .json(.ok) { json in
             json.name("skipped")
@@ -289,7 +290,7 @@ package struct Amalgam8Door: Sendable {
         json.endArray()
     }
 
-    /// Whether a long list lets short requests through before the item of this number.
+    /// Whether to yield before this item, so that a long list does not delay short requests.
     private static func isPause(_ index: Int) -> Bool { index % 256 == 255 }
 
     // MARK: Links
@@ -297,7 +298,7 @@ package struct Amalgam8Door: Sendable {
     private struct Links {
         let this: String
         let heartbeat: String
-        /// What was registered, where there is a DNS to tell of.
+        /// The registered instance, used to report its DNS names. Nil if `names` is nil.
         let instance: InstanceView?
     }
 

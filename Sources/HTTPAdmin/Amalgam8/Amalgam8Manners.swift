@@ -1,8 +1,8 @@
 package import HTTPServer
 package import RegistryStore
 
-/// How the admin API speaks: in the words of Amalgam8's registry, whose clients compare them, and with the reason
-/// beside them in the body and in the field `Error-Detail`.
+/// The dialect of the HTTP API. Error messages match Amalgam8's, because its clients compare them. The specific reason
+/// is added in the body and in the `Error-Detail` header.
 package struct Amalgam8Manners: DoorManners {
     private let requestIDs: RequestIDs
 
@@ -39,7 +39,7 @@ package struct Amalgam8Manners: DoorManners {
         }
     }
 
-    // Paths may hold tokens, and tokens are secrets: neither is repeated.
+    // Errors never echo the path or the token, because either may contain a secret.
     package func error(for fault: RequestFault) -> APIError {
         let malformed = "Malformed request"
         return switch fault {
@@ -111,6 +111,6 @@ package struct Amalgam8Manners: DoorManners {
 }
 
 extension FieldName {
-    /// The id of a request under the name that Amalgam8's Go client looks for.
+    /// The request ID header that Amalgam8's Go client reads.
     static let legacyRequestID = FieldName("Sd-Request-Id")
 }

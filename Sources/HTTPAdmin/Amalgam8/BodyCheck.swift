@@ -1,8 +1,8 @@
 import HTTPServer
 
-/// What the server would say to a body, for those who ask before they send it.
+/// Runs the server's body validation, so that clients can check a body before sending it.
 package enum BodyCheck {
-    /// Why an instance would be refused; nil when it would not.
+    /// Returns why a registration would be rejected, or nil if it is valid.
     package static func refusal(ofInstance body: [UInt8]) -> String? {
         reason { () throws(APIError) in _ = try RegistrationBody(parsing: body) }
     }
@@ -12,7 +12,7 @@ package enum BodyCheck {
         reason { () throws(APIError) in _ = try ImportedInstance.registration(body, isPlain: isPlain) }
     }
 
-    /// Why a definition would be refused; nil when it would not.
+    /// Returns why a definition would be rejected, or nil if it is valid.
     package static func refusal(ofDefinition body: [UInt8], of service: String) -> String? {
         reason { () throws(APIError) in
             try DefinitionBody.check(service: service)

@@ -1,12 +1,12 @@
 package import RegistryStore
 
-/// What the admin API tells of the DNS: this module does not know it.
+/// Looks up DNS names for the HTTP API, so that this module does not depend on the DNS server.
 package struct DNSNames: Sendable {
-    /// Whether a namespace is in the DNS at all. Answers about one that is not are without names, as Amalgam8's own.
+    /// Returns whether a namespace has a DNS domain. If not, responses omit DNS names, as Amalgam8's do.
     let hasDomain: @Sendable (Namespace) -> Bool
-    /// The names at which the DNS answers with an entry as it is now; empty when it does not.
+    /// Returns the names that currently resolve to an entry, or an empty array.
     let ofEntry: @Sendable (Entry) -> [String]
-    /// The names at which it answers with all instances of a service of a namespace.
+    /// Returns the names that resolve to all instances of a service in a namespace.
     let ofService: @Sendable (String, Namespace) -> [String]
 
     package init(
@@ -19,7 +19,7 @@ package struct DNSNames: Sendable {
         self.ofService = ofService
     }
 
-    /// Whether one of the names begins with that of the service as it was written.
+    /// Returns whether any name starts with the lowercased service name and a dot.
     static func isExpected(_ names: [String], of service: String) -> Bool {
         let beginning = service.lowercased() + "."
         return names.contains { $0.hasPrefix(beginning) }

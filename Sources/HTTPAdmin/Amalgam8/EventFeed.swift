@@ -3,17 +3,19 @@ package import RegistryStore
 
 /// `GET /api/v1/events`: the change feed as server-sent events.
 ///
-/// `id:` is the store's revision of the batch, on its last event only, so that a client cut off within a batch gets the
-/// batch again when it resumes with `Last-Event-ID`. A client that is too far behind, or ahead because the node was
-/// restarted, gets one `compacted` event: it must list again, and goes on from the revision told there. Streams are
-/// bounded; each reads the store's feed at its own pace, so a slow client costs no buffer.
+/// `id:` is the store revision of a batch. Only the batch's last event carries it, so a client that disconnects
+/// mid-batch gets the whole batch again when it resumes with `Last-Event-ID`. A client that is too far behind, or ahead
+/// because the node restarted, gets a `compacted` event: it must list again, and the stream continues from the revision
+/// in that event.
+///
+/// The number of streams is limited. Each reads the store's feed at its own pace, so slow clients need no buffer.
 package struct EventFeed: Sendable {
     package struct Settings: Sendable {
         /// The maximum number of open streams, of which each tenant gets a share; further requests get 503.
         package var streams = 256
-        /// A comment is sent when nothing else was for so long.
+        /// The idle time after which a keep-alive comment is sent.
         package var heartbeat: Duration = .seconds(15)
-        /// Batches read from the store at once.
+        /// The maximum number of batches per read from the store.
         package var batches = 256
         package init() {}
     }
@@ -44,7 +46,7 @@ package struct EventFeed: Sendable {
                     .badRequest, "Malformed Last-Event-ID",
                     detail: "Last-Event-ID: expected a revision, got \"\(text)\"")
             }
-            // What a crash has undone, and what another node told, is no place to go on from.
+            // A revision lost in a crash or issued by another node cannot be resumed from; -1 forces `compacted`.
             revision = registry.meaning(ofRevision: last) == .unknown ? -1 : last
             isResumed = true
         }
@@ -75,7 +77,7 @@ package struct EventFeed: Sendable {
             var text: [UInt8] = []
             if let news = try? registry.news(after: revision, limit: settings.batches) {
                 for batch in news.batches { text += events(of: batch, namespace, service) }
-                // The revision also moves where nothing happens.
+                // The revision can advance without any events.
                 let hasMoved = news.through > revision
                 revision = news.through
                 if !hasMoved { await waitForChange(after: revision, since: lastSent) }
@@ -84,7 +86,7 @@ package struct EventFeed: Sendable {
                 text = EventText.event("compacted", id: revision) { $0.member("revision", revision) }
             }
             if text.isEmpty, ContinuousClock.now - lastSent >= settings.heartbeat {
-                // Also moves the client's id past changes that it does not see.
+                // This also advances the client's ID past changes that were filtered out.
                 text = Array("id: \(revision)\n: heartbeat\n\n".utf8)
             }
             guard !text.isEmpty else { continue }
@@ -100,7 +102,7 @@ package struct EventFeed: Sendable {
                 do throws(RegistryError) {
                     _ = try await registry.waitForChange(after: revision)
                 } catch {
-                    // Too many wait: look again at the next heartbeat instead.
+                    // The store has too many waiters, so poll again at the next heartbeat.
                     try? await Task.sleep(for: settings.heartbeat)
                 }
             }
@@ -110,7 +112,7 @@ package struct EventFeed: Sendable {
         }
     }
 
-    // MARK: Text
+    // MARK: Encoding
 
     private func events(of batch: ChangeBatch, _ namespace: Namespace, _ service: String?) -> [UInt8] {
         let visible = batch.changes.compactMap { change -> (String, InstanceView)? in
@@ -130,7 +132,7 @@ package struct EventFeed: Sendable {
         return text
     }
 
-    /// What a change means to the dialects, where keys that are no services do not exist.
+    /// Returns the event name and instance for a change, or nil if the key is not a service instance.
     private func describe(_ change: Change) -> (String, InstanceView)? {
         let before = change.previous.flatMap { InstanceView($0, in: registry, names: nil) }
         let after = change.current.flatMap { InstanceView($0, in: registry, names: names) }

@@ -1,22 +1,22 @@
 import HTTPServer
 import RegistryStore
 
-/// Several heartbeats in one request, for agents that keep many instances alive.
+/// `POST /api/v1/heartbeats`: renews many instances in one request.
 struct HeartbeatList: Sendable {
     let writer: any RegistryWriter
 
-    /// Ids in one request: with the longest ones they fill a quarter of the longest body.
+    /// The maximum number of IDs per request. At the maximum ID length they fill a quarter of the body limit.
     static let idsMax = 1000
-    /// Ids between which others get their turn.
+    /// The number of IDs processed between yields.
     private static let idsAtOnce = 128
-    /// Renewals of one request that wait at a time: for a store elsewhere, or for the registry's lock.
+    /// The maximum number of concurrent renewals per request that wait for an external store or the registry's lock.
     private static let lanes = 32
 
     static let failed = APIError(
         .badRequest, "Failed to renew instance registrations", detail: "ids: expected an array of instance IDs")
 
-    /// Renews what there is, and tells which ids nobody has. Only a store that takes no renewals fails the request:
-    /// then they can all be sent again.
+    /// Renews the known IDs and reports the unknown ones. The request fails only if the store rejects renewals, and can
+    /// then be retried as a whole.
     func answer(_ invocation: Invocation) async throws(APIError) -> HTTPAnswer {
         guard let ids = try JSONMembers(parsing: invocation.call.body, failure: Self.failed).strings("ids") else {
             throw Self.failed
@@ -36,7 +36,7 @@ struct HeartbeatList: Sendable {
         }
     }
 
-    /// - Returns: the ids that no instance has.
+    /// - Returns: The IDs that belong to no instance.
     private func renew(_ ids: [String], in namespace: Namespace) async throws(RegistryError) -> [String] {
         var gone: [Int] = []
         var waiting: [Int] = []
@@ -52,7 +52,7 @@ struct HeartbeatList: Sendable {
         return gone.sorted().map { ids[$0] }
     }
 
-    /// Renews those that have to wait, side by side.
+    /// Concurrently renews the IDs that missed the fast path, and returns the indices of the unknown ones.
     private func wait(
         for places: [Int], of ids: [String], in namespace: Namespace
     ) async throws(RegistryError) -> [Int] {

@@ -1,6 +1,6 @@
 import HTTPServer
 
-/// What `fields=` may name: Amalgam8's own, then our extensions.
+/// A name allowed in `fields=`. Amalgam8's fields come first, then the regdns extensions.
 enum InstanceField: String, CaseIterable {
     case id
     case endpoint
@@ -10,17 +10,17 @@ enum InstanceField: String, CaseIterable {
     case metadata
     case lastHeartbeat = "last_heartbeat"
     case tags
-    /// Known, but has no value outside the answer to a registration.
+    /// Accepted, but only registration responses contain links.
     case links
-    /// Whether the DNS answers with the instance, and why not.
+    /// Whether the instance resolves; `dnsReason` explains why not.
     case dns
     case dnsReason = "dns_reason"
-    /// The names at which the DNS answers with the instance; none when it does not.
+    /// The names that resolve to the instance. Empty if it does not resolve.
     case dnsNames = "dns_names"
-    /// The key of the entry in the etcd doors.
+    /// The entry's key in the etcd APIs.
     case key
-    /// Who registered it: clients of `amalgam8`, `eureka`, `consul` or `etcd`, or a source and the nodes that see the
-    /// service there, like `docker@node1,node2`.
+    /// Where the instance came from: the API (`amalgam8`, `eureka`, `consul` or `etcd`), or a source and the nodes that
+    /// see it there, such as `docker@node1,node2`.
     case source
     case priority
     case weight
@@ -28,7 +28,7 @@ enum InstanceField: String, CaseIterable {
     case ttlAnswer = "ttl_answer"
 }
 
-/// A selection of fields; nil stands for the default one.
+/// The fields to include in a response. If `chosen` is nil, the default fields are included.
 struct InstanceFields {
     let chosen: Set<InstanceField>?
 
@@ -36,7 +36,7 @@ struct InstanceFields {
 
     init(chosen: Set<InstanceField>?) { self.chosen = chosen }
 
-    /// Reads the value of `fields=`: names separated by commas, without blanks; empty means only id and endpoint.
+    /// Parses the value of `fields=`: comma-separated names without spaces. The ID and endpoint are always included.
     init(parsing text: String) throws(APIError) {
         var chosen: Set<InstanceField> = [.id, .endpoint]
         if !text.isEmpty {
@@ -51,7 +51,7 @@ struct InstanceFields {
         self.chosen = chosen
     }
 
-    /// Whether a field is wanted. The default selection has Amalgam8's fields, and of ours those with a value.
+    /// Returns whether to include a field. The default is Amalgam8's fields plus the extensions that have a value.
     func wants(_ field: InstanceField) -> Bool {
         if let chosen { return chosen.contains(field) }
         switch field {
@@ -98,7 +98,7 @@ struct InstanceFilter {
         if let service, !instance.service.isExactly(service) { return false }
         if let tags, !tags.allSatisfy({ tag in instance.tags.contains { $0.isExactly(tag) } }) { return false }
         guard let status else {
-            // Without any other filter the list is for those who look for something to call.
+            // An unfiltered list is used for discovery, so it omits instances that are not ready for traffic.
             let isBare = id == nil && service == nil && tags == nil
             return !isBare || !["STARTING", "OUT_OF_SERVICE"].contains(instance.status)
         }

@@ -1,7 +1,7 @@
 import HTTPServer
 import RegistryStore
 
-/// One entry as the HTTP dialects show it, whichever door wrote it.
+/// An entry as the HTTP API presents it, regardless of which API wrote it.
 struct InstanceView {
     let id: String
     let service: String
@@ -10,12 +10,12 @@ struct InstanceView {
     private let entry: Entry
     private let registration: Registration
     private let lease: LeaseInfo?
-    /// Where another registry counts the lease: how long it is there.
+    /// The lease length in seconds, if an external registry owns the lease.
     private let elsewhere: Int64?
     private let isStatic: Bool
     private let names: DNSNames?
 
-    /// Nil for entries that are no service, or whose key is none.
+    /// Returns nil if the entry's value or key does not describe a service instance.
     init?(_ entry: Entry, in registry: Registry, names: DNSNames?) {
         guard let registration = entry.registration, let identity = registry.identity(of: entry) else { return nil }
         self.entry = entry
@@ -24,16 +24,16 @@ struct InstanceView {
         id = identity.id
         service = identity.service
         tags = identity.tags
-        // A plain SkyDNS value has no status and is answered.
+        // A plain SkyDNS value has no status and always resolves.
         status = registration.instance.map(\.status) ?? "UP"
-        // What a catalog brought has no heartbeats, unless it is another registry's. How long it would stay without
-        // a node that sees it is our matter.
+        // Discovered instances have no heartbeats unless they mirror another registry. Their local lease is an
+        // implementation detail and is not shown.
         elsewhere = entry.leaseSecondsElsewhere
         isStatic = entry.lease == nil || entry.isFromCatalog && elsewhere == nil
         lease = isStatic ? nil : registry.leaseInfo(of: entry)
     }
 
-    /// Whether an etcd door wrote the entry as it is now; only that door may change it.
+    /// Whether the entry was last written through an etcd API. If so, only that API may update it.
     var isForeign: Bool { entry.storedValue != nil }
 
     /// Appends the instance as a JSON object with the chosen fields.
@@ -75,7 +75,7 @@ struct InstanceView {
         isForeign ? SkyDNSMessage.etcdOrigin : registration.instance?.origin ?? SkyDNSMessage.etcdOrigin
     }
 
-    /// Appends what the DNS does with the instance, as members of an object.
+    /// Appends the `dns`, `dns_reason` and `dns_names` fields.
     private func writeDNS(_ fields: InstanceFields, into json: inout JSONOutput) {
         guard fields.wants(.dns) || fields.wants(.dnsReason) || fields.wants(.dnsNames) else { return }
         if fields.chosen == nil, isAsExpected { return }
@@ -95,14 +95,14 @@ struct InstanceView {
         if fields.wants(.dnsNames), let answering { json.member("dns_names", answering) }
     }
 
-    /// Appends the same for whoever registers, unless it is what he expects.
+    /// Appends the DNS fields to a registration response, unless the instance resolves as expected.
     func writeUnexpectedDNS(into json: inout JSONOutput) {
         guard !isAsExpected else { return }
         writeDNS(InstanceFields(chosen: [.dns, .dnsNames]), into: &json)
     }
 
-    /// Whether the DNS answers at the name of the service, or is silent because of the status. Then answers are those
-    /// of Amalgam8's registry, without a member more.
+    /// Whether the instance resolves under its service name, or does not resolve only because of its status. In those
+    /// cases responses match Amalgam8's, without DNS fields.
     private var isAsExpected: Bool {
         guard let names else { return true }
         guard names.hasDomain(entry.namespace) else { return false }
@@ -120,7 +120,7 @@ struct InstanceView {
         return SkyDNSMessage.defaultEndpoint(registration.host, registration.port)
     }
 
-    /// Nil when the lease has gone with the entry, as in events of its end.
+    /// Nil if the lease was removed with the entry, as in expiry and deregistration events.
     private var lastHeartbeat: String? {
         if let lease { return CivilTime(unixMilliseconds: lease.renewedAt).rfc3339 }
         return isStatic ? GoText.zeroTime : nil

@@ -2,11 +2,11 @@ import Basics
 import HTTPServer
 import JSON
 
-/// How long a registration asks to live without a heartbeat.
+/// The lease that a registration requests.
 enum LeaseWish: Hashable, Sendable {
     /// The `ttl` field or else the `lease` field; 0 selects the default.
     case seconds(UInt32)
-    /// `"lease":"never"`: it stays until it is deleted, whatever `ttl` says. Bounds of leases are for those that end.
+    /// `"lease":"never"`: the instance stays until it is deleted. `ttl` and the lease limits do not apply.
     case never
 
     init(_ members: JSONMembers) throws(APIError) {
@@ -30,7 +30,7 @@ enum LeaseWish: Hashable, Sendable {
 }
 
 extension LeasePolicy {
-    /// The lease that a registration gets; nil when it stays until it is deleted.
+    /// Returns the lease to grant, or nil for a permanent instance.
     func milliseconds(for wish: LeaseWish) -> Int64? {
         switch wish {
         case .seconds(let seconds): milliseconds(askedSeconds: seconds)

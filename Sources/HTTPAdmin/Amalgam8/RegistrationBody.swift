@@ -2,7 +2,7 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The body of a registration, checked: Amalgam8's fields and what regdns adds to them.
+/// A validated registration body: Amalgam8's fields and the regdns extensions.
 struct RegistrationBody: Sendable {
     let service: String
     let endpointType: String
@@ -31,7 +31,7 @@ struct RegistrationBody: Sendable {
     static let endpointTypes: Set<String> = ["tcp", "udp", "http", "https", "user"]
     private static let statuses: Set<String> = ["UP", "STARTING", "OUT_OF_SERVICE"]
 
-    /// Reads and checks in the original's order: JSON and its types, then what is required, then limits.
+    /// Parses and validates in the same order as Amalgam8: JSON syntax and types, required fields, then size limits.
     init(parsing bytes: [UInt8], rules: Rules = .registration) throws(APIError) {
         let members = try JSONMembers(parsing: bytes, failure: Self.failed)
         let service = try members.string("service_name") ?? ""
@@ -90,7 +90,7 @@ struct RegistrationBody: Sendable {
         instanceID ?? SHA256.hex(Array("\(service)/\(endpointType)/\(endpoint)".utf8), digits: 16)
     }
 
-    /// What the store keeps of it under an id.
+    /// Returns the registration to store under an ID.
     func registration(id: String) -> Registration {
         var host = ServiceHost.none
         var port = 0
@@ -109,9 +109,9 @@ struct RegistrationBody: Sendable {
     static let failed = APIError(
         .badRequest, "Failed to register instance", detail: "body: not a valid registration")
 
-    /// Metadata as it is kept: without blanks between its tokens, and with Go's escapes, so that answers can copy it.
+    /// Returns the metadata as stored: compacted and with Go's escapes, so that responses can copy it verbatim.
     private static func stored(_ text: [UInt8]) -> [UInt8] {
-        // It was read as JSON a moment ago, so it compacts; what did not could only be kept as it is.
+        // The text was just parsed as JSON, so compacting cannot fail.
         (try? JSONText.compact(text)) ?? text
     }
 }

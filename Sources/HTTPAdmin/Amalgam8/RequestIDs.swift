@@ -1,7 +1,7 @@
 package import RegistryStore
 import Synchronization
 
-/// Request ids as Amalgam8 writes them: ten letters fixed per process, nanoseconds since 1970, a counter.
+/// Generates request IDs in Amalgam8's format: ten letters fixed per process, nanoseconds since 1970, and a counter.
 package final class RequestIDs: Sendable {
     private let prefix: [UInt8]
     private let clock: RegistryClock
@@ -15,7 +15,7 @@ package final class RequestIDs: Sendable {
 
     package func next() -> String {
         let number = counter.wrappingAdd(1, ordering: .relaxed).newValue
-        // Each request has one: it is put together back to front, and is made a text once.
+        // This runs for every request, so build the ID backwards on the stack and create one string.
         var octets = InlineArray<64, UInt8>(repeating: UInt8(ascii: "0"))
         var start = octets.count
         Self.write(number, before: &start, in: &octets)
@@ -28,12 +28,12 @@ package final class RequestIDs: Sendable {
         do {
             return String(copying: try UTF8Span(validating: octets.span.extracting(start..<octets.count)))
         } catch {
-            // Letters and digits are UTF-8.
+            // Unreachable: the ID is ASCII.
             return String(number)
         }
     }
 
-    /// Writes digits, of which there are 20 at most.
+    /// Writes up to 20 decimal digits backwards from `start`.
     private static func write(_ number: UInt64, before start: inout Int, in octets: inout InlineArray<64, UInt8>) {
         var rest = number
         repeat {

@@ -1,46 +1,46 @@
-/// What the cluster door asks of the node's cluster. Values in and out; the composition root makes them of the gossip.
+/// The cluster operations behind the cluster API. The composition root implements them on top of gossip.
 package protocol ClusterControl: Sendable {
-    /// All known members, this node included, by name.
+    /// Returns all known members, including this node, sorted by name.
     func members() async throws(ClusterError) -> [ClusterMember]
-    /// Dials these addresses (`HOST:PORT`), and returns when each has answered or its time is over. A node that has
-    /// left comes back by it.
+    /// Contacts the `HOST:PORT` addresses and returns when each has responded or timed out. This also rejoins a node
+    /// that has left.
     ///
-    /// - Returns: how many addresses they were, and which of them answered.
+    /// - Returns: The number of addresses tried, and those that responded.
     func join(_ addresses: [String]) async throws(ClusterError) -> ClusterJoin
-    /// Tells everybody that this node goes. It serves on, alone.
+    /// Announces that this node is leaving. It keeps serving on its own.
     func leave() async throws(ClusterError)
-    /// Gives up a dead member.
+    /// Removes a dead member.
     func forceLeave(_ name: String) async throws(ClusterError)
     func keys() async throws(ClusterError) -> ClusterKeys
     func changeKeys(_ change: ClusterKeyChange) async throws(ClusterError)
-    /// Goes on to the next key of the passphrase.
+    /// Rotates to the next key derived from the passphrase.
     ///
-    /// - Returns: its number.
+    /// - Returns: The new key's epoch.
     func rotateKeys() async throws(ClusterError) -> UInt32
-    /// What this node has of everybody's registrations, and how far it agrees with the others.
+    /// Returns this node's replication state and its agreement with each peer.
     func sync() async throws(ClusterError) -> ClusterSync
-    /// Asks all members what they have, and compares.
+    /// Requests the state hashes of all members and compares them with this node's.
     func verify() async throws(ClusterError) -> ClusterVerification
-    /// Whether ends of leases are held back when too many are due at once.
+    /// Returns whether self-preservation is on, which delays lease expiry when too many leases are due together.
     func preserves() async throws(ClusterError) -> Bool
     func preserve(_ isOn: Bool) async throws(ClusterError)
-    /// What happens to the members from now on. A reader that is too slow loses the newest, and should list again.
+    /// Returns a stream of membership events. A slow reader loses the newest events and should list the members again.
     func events() async throws(ClusterError) -> any AsyncSequence<ClusterEvent, Never> & Sendable
 }
 
-/// Why a wish about the cluster is not fulfilled.
+/// An error from a cluster operation.
 package enum ClusterError: Error, Hashable, Sendable {
     /// This node was started without gossip.
     case off
     /// The node has left the cluster.
     case left
-    /// The wish contradicts the state; why, and what to do.
+    /// The request conflicts with the current state. The text gives the reason and the remedy.
     case refused(String)
     /// No member has this name.
     case unknownMember(String)
-    /// What the client sent; the value is shown, unless it is a secret.
+    /// A request field is invalid. `value` is nil if it is a secret.
     case invalid(field: String, value: String?, expected: String)
-    /// Not now; why.
+    /// The operation is temporarily unavailable, for the given reason.
     case unavailable(String)
 }
 
@@ -54,24 +54,24 @@ package struct ClusterMember: Sendable {
     }
 
     package var name: String
-    /// `IP:PORT` of its gossip.
+    /// The gossip address, as `IP:PORT`.
     package var address: String
     package var state: State
-    /// `regdns`, what it calls itself, or empty.
+    /// The role that the member advertises, such as `regdns`, or empty.
     package var role = ""
-    /// Of its program; empty when it does not say.
+    /// The member's software version, or empty if it advertises none.
     package var version = ""
-    /// Whether it answers; nil when it does not say.
+    /// Whether the member is ready to serve, or nil if it does not advertise that.
     package var isReady: Bool?
-    /// Of the last ping by packet; nil when there was none.
+    /// The round-trip time of the last UDP ping, if any.
     package var roundTripMilliseconds: Double?
-    /// When the state last changed, since 1970.
+    /// When the state last changed.
     package var sinceUnixMilliseconds: Int64
     package var incarnation: UInt32
     package var isSelf = false
-    /// What it says of itself, by name.
+    /// The tags that the member advertises, sorted by name.
     package var tags: [(name: String, value: String)] = []
-    /// Metadata that are no tags, in hexadecimal.
+    /// Metadata that could not be decoded as tags, in hexadecimal.
     package var opaqueMetadata = ""
 
     package init(
@@ -85,13 +85,13 @@ package struct ClusterMember: Sendable {
     }
 }
 
-/// The end of a join.
+/// The result of a join.
 package struct ClusterJoin: Hashable, Sendable {
-    /// Addresses that were dialled.
+    /// The number of addresses tried.
     package var dialled: Int
-    /// Those that answered.
+    /// The addresses that responded.
     package var joined: [String]
-    /// Whether the node is in a cluster now; not when it had left and nobody answered.
+    /// Whether the node is now in a cluster. False if it had left and no address responded.
     package var isMember: Bool
 
     package init(dialled: Int, joined: [String], isMember: Bool = true) {
@@ -101,7 +101,7 @@ package struct ClusterJoin: Hashable, Sendable {
     }
 }
 
-/// The keys, without telling them.
+/// A description of the gossip keyring, without key material.
 package struct ClusterKeys: Hashable, Sendable {
     package struct Key: Hashable, Sendable {
         package enum Kind: String, Sendable {
@@ -120,11 +120,11 @@ package struct ClusterKeys: Hashable, Sendable {
         }
     }
 
-    /// The one that encrypts first; empty when nothing is encrypted.
+    /// The keys, primary first. Empty if gossip is not encrypted.
     package var keys: [Key]
-    /// Number of the passphrase's key.
+    /// The epoch of the key derived from the passphrase.
     package var epoch: UInt32
-    /// What a restart would forget of them, and what to do about it; nil for nothing.
+    /// A warning about key changes that a restart would lose, with the remedy. Nil if there are none.
     package var loss: String?
 
     package init(keys: [Key], epoch: UInt32, loss: String? = nil) {
@@ -134,14 +134,14 @@ package struct ClusterKeys: Hashable, Sendable {
     }
 }
 
-/// One step of a rotation.
+/// One step of a key rotation.
 package enum ClusterKeyChange: Hashable, Sendable {
     case install([UInt8])
     case use([UInt8])
     case remove([UInt8])
 }
 
-/// How this node's registrations stand to the others'.
+/// This node's replication state.
 package struct ClusterSync: Sendable {
     package struct Origin: Hashable, Sendable {
         package var origin: UInt64
@@ -162,7 +162,7 @@ package struct ClusterSync: Sendable {
 
     package struct Peer: Hashable, Sendable {
         package var name: String
-        /// When it was last seen to have what this node has, since 1970; nil: not yet.
+        /// When the peer was last seen in sync with this node, or nil if never.
         package var agreedUnixMilliseconds: Int64?
 
         package init(name: String, agreedUnixMilliseconds: Int64?) {
@@ -173,13 +173,13 @@ package struct ClusterSync: Sendable {
 
     /// `joining`, `syncing`, `ready`, ….
     package var phase: String
-    /// This process's own.
+    /// The origin ID of this process.
     package var origin: UInt64
     package var contextHash: UInt64
     package var entriesHash: UInt64
     package var origins: [Origin]
     package var peers: [Peer] = []
-    /// What waits, by name.
+    /// The lengths of the replication queues, by name.
     package var queues: [(name: String, length: Int)] = []
 
     package init(phase: String, origin: UInt64, contextHash: UInt64, entriesHash: UInt64, origins: [Origin]) {
@@ -191,17 +191,17 @@ package struct ClusterSync: Sendable {
     }
 }
 
-/// What the members have, beside each other.
+/// The result of comparing every member's state with this node's.
 package struct ClusterVerification: Hashable, Sendable {
     package struct Row: Hashable, Sendable {
         package enum Verdict: String, Sendable {
-            /// It has what this node has.
+            /// The member's state matches this node's.
             case equal
-            /// One of the two lacks operations, which a sync will bring.
+            /// One of the two nodes lacks operations, which the next sync will deliver.
             case behind
-            /// Both know the same operations and show different entries: a fault.
+            /// Both nodes have the same operations but different entries, which indicates a bug.
             case diverged
-            /// It did not answer.
+            /// The member did not respond.
             case silent
         }
 
@@ -229,15 +229,15 @@ package struct ClusterVerification: Hashable, Sendable {
     }
 }
 
-/// Something that happened to the membership.
+/// A change in cluster membership.
 package struct ClusterEvent: Sendable {
     /// `joined`, `updated`, `suspected`, `failed`, `left`, `conflict`, ….
     package var name: String
-    /// Whom it happened to; nil where only the name is known.
+    /// The affected member, or nil if only its name is known.
     package var member: ClusterMember?
-    /// Its name.
+    /// The affected member's name.
     package var node: String
-    /// What else there is to say; empty for nothing.
+    /// Additional information, or empty.
     package var detail: String
 
     package init(name: String, member: ClusterMember? = nil, node: String, detail: String = "") {
@@ -248,7 +248,7 @@ package struct ClusterEvent: Sendable {
     }
 }
 
-/// A node without a cluster.
+/// The `ClusterControl` of a node without gossip. Every operation throws `ClusterError.off`.
 package struct NoCluster: ClusterControl {
     package init() {}
 

@@ -2,14 +2,14 @@ import Basics
 package import HTTPServer
 import RegistryStore
 
-/// `/api/v1/cluster/…`: who is in the cluster, how far they agree, and what operators do about it.
+/// `/api/v1/cluster/…`: cluster membership, replication state and administration.
 ///
-/// The cluster is no tenant's: where there are several, operators alone may ask. Without gossip every path answers 409.
+/// On a multi-tenant server these routes require operator access. Without gossip they all return 409.
 package struct ClusterDoor: Sendable {
     package struct Settings: Sendable {
-        /// Addresses of one join.
+        /// The maximum number of addresses in one join.
         package var addresses = 64
-        /// Octets of a body.
+        /// The maximum size of a request body.
         package var bodyBytes = 16_384
         package var feed = EventFeed.Settings()
         package init() {}
@@ -120,7 +120,7 @@ package struct ClusterDoor: Sendable {
         return HTTPAnswer(
             status: .ok, headers: EventText.headers,
             body: .stream { send in
-                // After this event nothing is missed; who wants the state lists the members now.
+                // No event is missed after this one, so a client can now safely list the members.
                 try await send(EventText.event("ready", id: nil) { _ in })
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { for await event in events { try await send(Self.text(event)) } }
@@ -176,7 +176,7 @@ package struct ClusterDoor: Sendable {
 
     private func key(of call: HTTPCall) throws(APIError) -> [UInt8] {
         let body = try JSONMembers(parsing: call.body, failure: Self.malformed)
-        // The text itself is never repeated.
+        // Never echo the key in an error.
         guard let text = body.secret("key"), let key = Base64Text.decode(text.utf8), [16, 24, 32].contains(key.count)
         else { throw Self.malformed.with(detail: "key: expected 16, 24 or 32 bytes in base64") }
         return key
@@ -192,7 +192,7 @@ package struct ClusterDoor: Sendable {
         return .json(.ok) { $0.member("epoch", Int64(epoch)) }
     }
 
-    // MARK: Data
+    // MARK: Replication
 
     private func sync() async throws(APIError) -> HTTPAnswer {
         let sync = try await ask { control throws(ClusterError) in try await control.sync() }
@@ -238,7 +238,7 @@ package struct ClusterDoor: Sendable {
 }
 
 extension APIError {
-    /// The one place where the cluster's refusals become statuses.
+    /// Maps a cluster error to an HTTP status and message.
     init(_ error: ClusterError) {
         switch error {
         case .off:

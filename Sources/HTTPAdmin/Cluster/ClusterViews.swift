@@ -2,7 +2,7 @@ import FoundationEssentials
 import HTTPServer
 import RegistryStore
 
-// What the cluster door writes.
+// JSON encoding for the cluster API's responses.
 
 extension ClusterMember {
     func write(into json: inout JSONOutput) {
@@ -86,7 +86,7 @@ extension ClusterVerification {
     }
 }
 
-/// Numbers that JSON's readers would round: 16 hexadecimal digits.
+/// Formats 64-bit values as 16 hexadecimal digits, because JSON parsers would round them as numbers.
 enum Hex {
     static func text(_ number: UInt64) -> String {
         let digits = String(number, radix: 16)

@@ -2,11 +2,11 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What a definition must be: a JSON object whose known members have their types. Whatever else it has is its author's.
+/// Validates a service definition: a JSON object whose known fields have the right types. Other fields are allowed.
 enum DefinitionBody {
     static let failed = APIError(.badRequest, "Failed to define the service", detail: "body: not a valid definition")
 
-    /// As long as names of services that register.
+    /// The same limit as for service names in registrations.
     private static let nameOctetsMax = 64
 
     static func check(service: String) throws(APIError) {
@@ -33,8 +33,8 @@ enum DefinitionBody {
         _ = try requirements.number("memory")
     }
 
-    /// The object without what stands around it, a byte order mark above all, so that it can be a part of another text;
-    /// nil for what is none.
+    /// Returns the JSON object without surrounding whitespace or byte order mark, so that it can be embedded in another
+    /// document. Returns nil if the text is not a JSON object.
     static func object(in text: [UInt8]) -> [UInt8]? {
         var reader = JSONReader(text, ignoresMark: true)
         guard reader.peek() == UInt8(ascii: "{") else { return nil }

@@ -1,20 +1,20 @@
 package import HTTPServer
 package import RegistryStore
 
-/// Definitions of services: what a service is, beside where it runs. Each is a JSON object under the service's name,
-/// which is kept as it was sent, octet for octet, until somebody deletes it.
+/// `/api/v1/definitions`: service definitions, which describe a service independently of its instances. Each is a JSON
+/// object stored byte for byte under the service's name until it is deleted.
 package struct DefinitionsDoor: Sendable {
     private let registry: Registry
     private let writer: any RegistryWriter
 
-    /// The message of a refusal when a service has no definition.
+    /// The error message for a service without a definition.
     package static let unknown = "Definition not found"
 
-    /// A list goes on in the next answer after so many definitions, or so many octets of them.
+    /// The page size of a list, in definitions and in bytes.
     static let listCountMax = 1000
     static let listOctetsMax = 4 << 20
 
-    /// - Parameter writer: takes what clients write: the registry, or the external store that it is the copy of.
+    /// - Parameter writer: The target of writes: the registry, or the external store that it mirrors.
     package init(registry: Registry, writer: any RegistryWriter) {
         self.registry = registry
         self.writer = writer
@@ -39,7 +39,7 @@ package struct DefinitionsDoor: Sendable {
         }
     }
 
-    /// Where a definition lies in the store.
+    /// Returns the namespace and key of a service's definition.
     private static func place(
         of service: String, for invocation: Invocation
     ) -> (namespace: Namespace, key: [UInt8]) {
@@ -57,7 +57,7 @@ package struct DefinitionsDoor: Sendable {
         let put = Intent.put(namespace: namespace, key: key, value: .bytes(body), lease: .permanent)
         var isReplaced = registry.entry(namespace: namespace, key: key) != nil
         do throws(RegistryError) {
-            // Of an equal text a store elsewhere may tell no change.
+            // An external store may report no change if the value is identical.
             if let change = try await writer.apply([put]).changes.first { isReplaced = change.previous != nil }
         } catch {
             throw APIError(error, failing: DefinitionBody.failed.message)
@@ -86,7 +86,7 @@ package struct DefinitionsDoor: Sendable {
 
     // MARK: Reading
 
-    /// The definition of a service, which another node may have taken a moment ago.
+    /// Returns a service's definition. On a miss it checks upstream, because another node may have just stored it.
     private func find(
         _ service: String, for invocation: Invocation, failing message: String
     ) async throws(APIError) -> Entry? {
@@ -106,8 +106,8 @@ package struct DefinitionsDoor: Sendable {
             status: .ok, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(registry.value(of: entry)))
     }
 
-    /// All definitions of the tenant in the order of their keys. When they are too many for one answer, `next` has the
-    /// last name, after which `?after=` goes on.
+    /// Lists the tenant's definitions in key order. If there is another page, `next` holds the name to pass as
+    /// `?after=`.
     private func list(_ invocation: Invocation) throws(APIError) -> HTTPAnswer {
         let after = try Self.after(invocation.call.query)
         try writer.checkContent(failing: "Failed to list definitions")
@@ -122,7 +122,7 @@ package struct DefinitionsDoor: Sendable {
         for entry in found.entries where octets < Self.listOctetsMax {
             last = KeyLayout.decode(entry.key)
             listed += 1
-            // Who writes into the store behind this node may write anything.
+            // A value written directly to an external store may be invalid.
             guard let text = DefinitionBody.object(in: registry.value(of: entry)) else { continue }
             json.name(last)
             json.raw(text)

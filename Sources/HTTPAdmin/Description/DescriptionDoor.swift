@@ -1,10 +1,10 @@
 package import HTTPServer
 import RegistryStore
 
-/// `/openapi.json`: the description of this API, for everybody.
+/// Serves the OpenAPI document at `/openapi.json`, without authentication.
 package struct DescriptionDoor: Sendable {
     private static let text = Array(DescriptionText.whole.utf8)
-    /// Weak, as the text also goes compressed.
+    /// A weak ETag, because the document is also served compressed.
     private static let tag = "W/\"\(SHA256.hex(text, digits: 16))\""
 
     package init() {}
@@ -19,7 +19,7 @@ package struct DescriptionDoor: Sendable {
     private static func answer(to call: HTTPCall) -> HTTPAnswer {
         let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
         let known = call.headers[.ifNoneMatch] ?? ""
-        // A copy of another encoding is the same description.
+        // The tag matches regardless of the content encoding.
         let isKnown = known == "*" || known.split(separator: ",").contains { HeaderText.trimmed($0) == tag }
         if isKnown { return HTTPAnswer(status: .notModified, headers: headers) }
         var answer = HTTPAnswer(status: .ok, headers: headers, body: .bytes(text))

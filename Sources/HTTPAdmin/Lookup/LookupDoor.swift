@@ -2,20 +2,20 @@ package import HTTPServer
 package import JSON
 package import RegistryStore
 
-/// What the DNS answers to a question, and why.
+/// `GET /api/v1/lookup`: explains how the DNS server answers a query.
 package struct LookupDoor: Sendable {
-    /// Gives the document of a name and a type, each as it was written, for a namespace and the address of who asks.
-    /// Without a type it is that of addresses.
+    /// Returns the explanation for a name and record type as the client wrote them, given the namespace and the
+    /// client's address. A nil type means address records.
     package typealias Explain =
         @Sendable (_ name: String, _ type: String?, _ namespace: Namespace, _ client: String?) async throws(APIError)
         -> JSONValue
 
     private let explain: Explain
 
-    /// The message of a refusal.
+    /// The error message for a failed lookup.
     package static let failure = "Failed to look up the name"
 
-    /// - Parameter explain: asks the DNS, which this module does not know.
+    /// - Parameter explain: Queries the DNS server, which this module does not depend on.
     package init(explain: @escaping Explain) { self.explain = explain }
 
     package func addRoutes(to routes: inout RouteTable<Operation>) {

@@ -1,7 +1,7 @@
 package import HTTPServer
 
 extension HTTPCounters {
-    /// The listener's own part of `/metrics`.
+    /// Returns the HTTP listener's metrics.
     package func families() -> [MetricFamily] {
         let counts = snapshot
         let requests = counts.requests.sorted {

@@ -1,8 +1,8 @@
 import FoundationEssentials
 
-/// The machine's load as the kernel averages it.
+/// Reads the system load average.
 enum LoadAverage {
-    /// Over 1, 5 and 15 minutes; empty where the kernel does not tell.
+    /// Returns the 1, 5 and 15 minute averages, or an empty array if they are unavailable.
     static func read() -> [Double] {
         guard let text = try? String(contentsOfFile: "/proc/loadavg", encoding: .utf8) else { return [] }
         return parse(text)

@@ -2,7 +2,7 @@ import HTTPServer
 import RegistryStore
 
 extension OperationsDoor {
-    /// How a source of services is that do not register themselves.
+    /// The status of a discovery source.
     package struct Catalog: Sendable {
         let source: String
         let place: String
@@ -18,11 +18,11 @@ extension OperationsDoor {
 
         /// - Parameters:
         ///   - state: `connecting`, `connected` or `lost`.
-        ///   - isWriter: whether this node writes what the source has, and no other one.
-        ///   - listedAt: Unix milliseconds of the last list; nil before the first.
-        ///   - things: what it lists: files, containers.
-        ///   - registrations: those that follow from it, and `entries`: those of the registry that this node sees
-        ///     there.
+        ///   - isWriter: Whether this node is the one that writes the source's instances.
+        ///   - listedAt: The time of the last listing in Unix milliseconds, or nil before the first.
+        ///   - things: The number of items that the source lists, such as files or containers.
+        ///   - registrations: The number of registrations derived from those items.
+        ///   - entries: The number of registry entries that this node sees in the source.
         package init(
             source: String, place: String, state: String, problem: String, isWriter: Bool, listedAt: Int64?,
             things: Int, registrations: Int, entries: Int, complaints: [String], counters: [(name: String, value: Int)]

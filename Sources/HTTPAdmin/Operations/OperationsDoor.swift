@@ -1,9 +1,9 @@
 package import HTTPServer
 package import RegistryStore
 
-/// What the server tells about itself: to everybody whether it is alive and ready, to operators its metrics and status.
+/// Serves health and readiness to everyone, and metrics and status to operators.
 package struct OperationsDoor: Sendable {
-    /// How the binary was made; shown by `/uptime` and `/api/v1/status`.
+    /// Build information, shown by `/uptime` and `/api/v1/status`.
     package struct Build: Sendable {
         package var version: String
         package var revision: String
@@ -18,7 +18,7 @@ package struct OperationsDoor: Sendable {
         }
     }
 
-    /// Something that works less well than it should.
+    /// A component that is running in a degraded state, and the reason.
     package struct Degradation: Sendable {
         package var what: String
         package var why: String
@@ -29,23 +29,23 @@ package struct OperationsDoor: Sendable {
         }
     }
 
-    /// Questions only the composition root can answer. Closures are called per request, from any thread.
+    /// Server state supplied by the composition root. The closures are called per request, from any thread.
     package struct Providers: Sendable {
         /// Why the node is not ready; empty when it is.
         package var notReady: @Sendable () -> [String] = { [] }
-        /// Parts of the server that hang or have ended, so that a restart would help; empty when all live. Must not
-        /// wait for anything that may hang.
+        /// Returns the components that have hung or exited and need a restart, or an empty array. Must not block on
+        /// anything that could hang.
         package var notAlive: @Sendable () -> [String] = { [] }
         /// Facts for `/healthz`, in order: `store`, `sync`, ….
         package var facts: @Sendable () -> [(name: String, value: String)] = { [] }
         package var degradations: @Sendable () -> [Degradation] = { [] }
-        /// What the settings allow or leave without effect, and an operator may not have meant.
+        /// Returns warnings about settings that are permissive or ineffective and may be unintended.
         package var warnings: @Sendable () -> [String] = { [] }
-        /// Figures for `/api/v1/status` beside the store's own, in order: queries per second, members, ….
+        /// Returns additional statistics for `/api/v1/status` in display order, such as queries per second and members.
         package var figures: @Sendable () -> [(name: String, value: Double)] = { [] }
-        /// Averages of the load over 1, 5 and 15 minutes.
+        /// Returns the 1, 5 and 15 minute load averages.
         package var loadAverages: @Sendable () -> [Double] = { LoadAverage.read() }
-        /// Sources of services that do not register themselves, for `/api/v1/sources`.
+        /// Returns the status of the discovery sources, for `/api/v1/sources`.
         package var catalogs: @Sendable () -> [Catalog] = { [] }
         package var metrics: [MetricProvider] = []
         package init() {}
@@ -73,7 +73,7 @@ package struct OperationsDoor: Sendable {
             var operation = Operation(name, access: .open) { _ in answer() }
             if forOperators { operation = operation.forOperators }
             routes.add(.get, pattern, operation)
-            // Balancers probe with HEAD; Amalgam8's own two paths refuse it, as the original does.
+            // Load balancers probe with HEAD. As in Amalgam8, `/` and `/uptime` reject it.
             if head { routes.add(.head, pattern, operation) }
         }
         routes.add(.get, "/", Operation("Root", access: .open) { .now(.success(Self.root($0.call))) })
@@ -87,13 +87,13 @@ package struct OperationsDoor: Sendable {
         routes.add(.get, "/api/v1/sources", sourcesPage.forOperators.operational)
     }
 
-    /// Amalgam8's registry is silent here. People come with a browser, and are led to the pages for them.
+    /// Returns an empty 200 as Amalgam8 does, but redirects browsers to the dashboard.
     private static func root(_ call: HTTPCall) -> HTTPAnswer {
         let isBrowser = call.headers[.accept]?.lowercased().contains("text/html") == true
         return isBrowser ? .see("/ui/") : HTTPAnswer(status: .ok)
     }
 
-    /// Amalgam8's own health page.
+    /// Returns Amalgam8's health page.
     private func uptime() -> HTTPAnswer {
         let loads = providers.loadAverages()
         return .json(.ok) { json in
@@ -111,14 +111,14 @@ package struct OperationsDoor: Sendable {
             json.member("build_version", build.version)
             json.member("build_revision", build.revision)
             json.member("build_date", build.date)
-            // The name is the original's; ours is another compiler.
+            // Amalgam8's field name; it holds the Swift compiler version.
             json.member("build_goversion", build.compiler)
             json.endObject()
             json.endObject()
         }
     }
 
-    /// 200 as long as all parts of the server live; what it runs on is told for people.
+    /// Returns 200 with informational facts while all components are alive, and 503 otherwise.
     private func health() -> HTTPAnswer {
         if let answer = hanging() { return answer }
         return .json(.ok) { json in
@@ -128,12 +128,12 @@ package struct OperationsDoor: Sendable {
         }
     }
 
-    /// What the listener answers to those who ask how the server is, when nobody else can.
+    /// The fallback response that the listener sends for status requests when their handlers hang.
     package var hangReport: HangReport {
         HangReport(paths: ["/healthz", "/readyz", "/uptime", "/metrics", "/api/v1/status"]) { hanging() }
     }
 
-    /// Nil when all parts live. Asks for nothing that may hang.
+    /// Returns a 503 that lists the hung components, or nil if all are alive. Never blocks.
     private func hanging() -> HTTPAnswer? {
         let reasons = providers.notAlive()
         if reasons.isEmpty { return nil }
@@ -141,7 +141,7 @@ package struct OperationsDoor: Sendable {
             json.member("status", "hanging")
             json.member("node", registry.node)
             json.member("reasons", reasons)
-            // As every refusal has them, for programs that show these and nothing else.
+            // The standard error fields, for clients that display only those.
             json.member("Error", reasons.joined(separator: "; "))
             json.member("detail", reasons.joined(separator: "; "))
         }
@@ -160,7 +160,7 @@ package struct OperationsDoor: Sendable {
 
     private func metrics() -> HTTPAnswer { Self.page(providers.metrics.flatMap { $0() }) }
 
-    /// Metrics as Prometheus reads them.
+    /// Returns the metrics in the Prometheus text format.
     package static func page(_ families: [MetricFamily]) -> HTTPAnswer {
         HTTPAnswer(
             status: .ok, headers: [.contentType: MetricText.contentType], body: .bytes(MetricText.render(families)))

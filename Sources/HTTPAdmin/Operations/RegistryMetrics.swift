@@ -1,14 +1,14 @@
 package import HTTPServer
 package import RegistryStore
 
-/// The store's figures for `/metrics` and `/api/v1/status`.
+/// The store's metrics, for `/metrics` and `/api/v1/status`.
 package enum RegistryMetrics {
-    /// A provider that reads one store.
+    /// Returns a metric provider for a registry.
     package static func provider(_ registry: Registry) -> MetricProvider {
         { families(registry.counts()) + [serviceInstances(registry), skippedValues(registry)] }
     }
 
-    /// Services that have a series of their own: more would make a scrape long for everybody.
+    /// The maximum number of services with their own series, which keeps scrapes small.
     static let servicesShown = 1000
 
     private static func serviceInstances(_ registry: Registry) -> MetricFamily {
@@ -35,7 +35,7 @@ package enum RegistryMetrics {
             })
     }
 
-    /// What a person asks first, in order.
+    /// Returns the headline counts for the status page, in display order.
     package static func figures(_ counts: RegistryCounts) -> [(name: String, value: Int)] {
         [
             ("services", counts.services), ("instances", counts.instances), ("entries", counts.entries),
@@ -104,7 +104,8 @@ package enum RegistryMetrics {
         return families + lockSteps(counts.lockSteps)
     }
 
-    /// What others had to wait for: entries, leases and changes gone through under one hold of the store's lock.
+    /// Returns the metrics for lock hold size: the entries, leases and changes processed per acquisition of the store
+    /// lock.
     private static func lockSteps(_ steps: LockSteps) -> [MetricFamily] {
         var sum = 0
         var samples = zip(steps.holds, LockSteps.bounds.map(String.init) + ["+Inf"]).map { count, bound in

@@ -1,17 +1,17 @@
 package import RegistryStore
 
 extension APIError {
-    /// Why what somebody wants to change is gone.
+    /// The error detail for an unknown instance ID.
     package static let nobody = "id: no such instance; it has expired, was deregistered, or never existed"
 
-    /// Why nobody can change or take away here what a catalog has.
+    /// Returns the error detail for an attempt to change an instance that a discovery source manages.
     package static func kept(by origin: CatalogOrigin) -> String {
         "this instance is managed by the source \(origin.source); change it there"
     }
 
-    /// The one place where the store's refusals become Amalgam8's statuses.
+    /// Maps a store error to Amalgam8's HTTP status.
     ///
-    /// - Parameter message: what the operation says when it fails.
+    /// - Parameter message: The operation's failure message.
     package init(_ error: RegistryError, failing message: String) {
         switch error {
         case .notFound:
@@ -25,7 +25,7 @@ extension APIError {
         case .preconditionFailed:
             self.init(.conflict, message, detail: "the entry was modified concurrently; read it again and retry")
         case .limitExceeded(let limit, let value, let bound):
-            // What the client sent is too long; or there is no room, for its namespace (403) or for anyone (503).
+            // An oversized request is 400. A full namespace is 403, and a full node is 503.
             let detail = "\(limit): \(value) exceeds the limit of \(bound)"
             switch limit {
             case "key_bytes", "value_bytes", "registration_bytes", "tags", "namespace_bytes", "lease_milliseconds":
@@ -45,7 +45,7 @@ extension APIError {
         }
     }
 
-    /// Refuses a text of a registration that is longer than Amalgam8 allows, in its words.
+    /// Throws Amalgam8's error if a registration field is longer than `bound` bytes.
     package static func check(_ what: String, _ octets: Int, bound: Int) throws(APIError) {
         guard octets > bound else { return }
         throw APIError(

@@ -1,11 +1,10 @@
 import Synchronization
 
-/// How long registrations of the HTTP dialects live without a heartbeat: `--lease-default`, `--lease-min`,
-/// `--lease-max`.
+/// The default lease and the lease limits for HTTP registrations: `--lease-default`, `--lease-min` and `--lease-max`.
 package final class LeasePolicy: Sendable {
-    /// In milliseconds.
+    /// Lease lengths, in milliseconds.
     package struct Bounds: Hashable, Sendable {
-        /// For those that ask for nothing; the other two do not hold for it.
+        /// The default lease. It is not clamped to `shortest` and `longest`.
         package var usual: Int64
         package var shortest: Int64
         package var longest: Int64
@@ -27,17 +26,16 @@ package final class LeasePolicy: Sendable {
         self.init(Bounds(usual: defaultMilliseconds, shortest: minMilliseconds, longest: maxMilliseconds))
     }
 
-    /// Holds for registrations and renewals from now on; leases that run keep their length.
+    /// Changes the limits for future registrations. Running leases keep their length.
     package func use(_ bounds: Bounds) { self.bounds.withLock { $0 = bounds } }
 
-    /// The lease of a registration that asked for `seconds`; 0 asks for the default, which is not clamped, as in
-    /// Amalgam8.
+    /// Returns the lease to grant for a requested length. 0 selects the default, which is not clamped, as in Amalgam8.
     package func milliseconds(askedSeconds seconds: UInt32) -> Int64 {
         let bounds = bounds.withLock { $0 }
         if seconds == 0 { return bounds.usual }
         return max(bounds.shortest, min(Int64(seconds) * 1000, bounds.longest))
     }
 
-    /// A lease in the whole seconds that the dialects show; never 0, which would mean that it has none.
+    /// Converts a lease to whole seconds for responses. Never returns 0, which would mean no lease.
     package static func shownSeconds(_ milliseconds: Int64) -> Int64 { max(1, milliseconds / 1000) }
 }

@@ -1,26 +1,27 @@
 import Basics
 import NIOCore
 
-/// Long lists of all doors take turns, as many at a time as half the processors, and four at most: others get theirs,
-/// few are in memory before they are counted, and clients that ask for them and leave cost no more than a place in the
-/// queue.
+/// Limits how many large lists are built concurrently across all APIs: half the number of cores, and at most four.
+///
+/// This leaves CPU for other requests and limits the memory used before a response is charged to the budget. A client
+/// that disconnects while queued costs only its queue entry.
 package final class LongLists: Sendable {
-    /// Those of this process.
+    /// The process-wide instance.
     package static let shared = LongLists()
-    /// A list of so many items takes some milliseconds.
+    /// The item count from which a list counts as large. Such a list takes a few milliseconds to build.
     package static let items = 1_000
 
     private let turns: Turns
 
     init(_ count: Int = min(System.coreCount / 2, 4)) { turns = Turns(count) }
 
-    /// Requests whose turn has yet to come.
+    /// The number of queued requests.
     package var waitingCount: Int { turns.waitingCount }
 
-    /// Writes a list, when its turn comes if it is long.
+    /// Runs `write`, first waiting for a slot if the list is large.
     ///
-    /// - Parameter count: of the items that are looked at.
-    /// - Throws: when the client has closed its side before that.
+    /// - Parameter count: The number of items that `write` examines.
+    /// - Throws: A 503 if the client disconnects while the request is queued.
     package nonisolated(nonsending) func write<List>(
         of count: Int, _ write: () async throws(APIError) -> List
     ) async throws(APIError) -> List {

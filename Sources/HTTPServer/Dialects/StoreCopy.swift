@@ -1,16 +1,16 @@
 package import RegistryStore
 
-/// What the HTTP dialects ask before they say that something is not there: the registry may be the copy of an external
-/// store, and behind it.
+/// Checks that the HTTP APIs make before reporting that something does not exist, because the registry may be a lagging
+/// mirror of an external store.
 extension RegistryWriter {
-    /// Throws while the store was not read yet. An empty list would have clients drop all that they know.
+    /// Throws until the external store has been loaded. An empty list would make clients drop all their instances.
     package func checkContent(failing message: String) throws(APIError) {
         if hasContent { return }
         throw APIError(
             .unavailable(reason: "the external store has not been loaded yet", retryAfterSeconds: 1), failing: message)
     }
 
-    /// Brings instances into the registry that another node may have registered a moment ago.
+    /// Fetches instances that another node may have just registered into the local registry.
     package func seek(_ ids: [String], in namespace: Namespace, failing message: String) async throws(APIError) {
         try checkContent(failing: message)
         do throws(RegistryError) {

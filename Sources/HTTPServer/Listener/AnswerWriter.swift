@@ -1,27 +1,28 @@
 import NIOCore
 
-/// What a request means for its answer.
+/// The properties of a request that affect how its response is written.
 struct Exchange {
     var isHTTP10 = false
     var isHead = false
     var keepsAlive = false
 
-    /// What is sent of an answer's body: a HEAD gets its length and no more.
+    /// Returns the body bytes to send: none for HEAD or for a status that has no body.
     func body(of answer: HTTPAnswer) -> [UInt8] { isHead || !answer.status.mayHaveBody ? [] : answer.bytes }
 }
 
-/// Writes answers as they go over the wire (RFC 9112 section 4).
+/// Serializes HTTP/1.1 responses (RFC 9112 section 4).
 struct AnswerWriter {
     private var date = HTTPDateField()
 
     static let goOn = "HTTP/1.1 100 Continue\r\n\r\n"
 
-    /// Octets of a head beside its fields, their values and the reason: the fields written here have 150 at most.
+    /// The space reserved for a head, besides the response's own headers and status text. The fixed parts need at most
+    /// 150 bytes.
     private static let frameBytes = 256
 
-    /// Writes the head of an answer, and of one that is not streamed the body.
+    /// Writes the response head, and the body unless it is streamed.
     ///
-    /// - Parameter keepsAlive: whether the connection goes on behind it.
+    /// - Parameter keepsAlive: Whether the connection stays open after this response.
     mutating func write(
         _ answer: HTTPAnswer, to exchange: Exchange, keepsAlive: Bool, withBody: Bool = true,
         into output: inout ByteBuffer
@@ -31,7 +32,7 @@ struct AnswerWriter {
         let fields = answer.headers.written
         var length = Self.frameBytes + reason.utf8.count
         for field in fields { length += field.name.utf8.count + field.value.utf8.count + 4 }
-        // One piece of memory for all: most answers are short, and writing them costs more than finding them.
+        // Write the head into one span: most responses are short, and serializing them costs more than computing them.
         output.writeWithOutputRawSpan(minimumWritableBytes: length) { head in
             Self.write(exchange.isHTTP10 ? "HTTP/1.0 " : "HTTP/1.1 ", into: &head)
             Self.write(reason.isEmpty ? "200 OK\r\n" : reason, into: &head)
@@ -47,7 +48,7 @@ struct AnswerWriter {
                     Self.write("Content-Length: ", into: &head)
                     Self.write(bytes.isEmpty ? "0" : String(bytes.count), into: &head)
                     Self.write("\r\n", into: &head)
-                // HTTP/1.0 has no chunks: the end of the connection is the end of the body.
+                // HTTP/1.0 has no chunked encoding, so closing the connection ends the body.
                 case .stream: if !exchange.isHTTP10 { Self.write("Transfer-Encoding: chunked\r\n", into: &head) }
                 }
             }
@@ -70,13 +71,13 @@ struct AnswerWriter {
         for place in 0..<octets.count { head.append(octets[place]) }
     }
 
-    /// A value with line ends would begin fields, or another answer, of somebody else's making.
+    /// Writes a header value, replacing control characters to prevent header injection and response splitting.
     private static func write(value: String, into head: inout OutputRawSpan) {
         let octets = value.utf8Span.span
         for place in 0..<octets.count {
             guard isSafe(octets[place]) else {
                 head.removeLast(place)
-                // As long as the value.
+                // The sanitized value has the same length, so it fits the reserved space.
                 return write(safe(value), into: &head)
             }
             head.append(octets[place])
@@ -85,12 +86,12 @@ struct AnswerWriter {
 
     private static func isSafe(_ octet: UInt8) -> Bool { octet >= 0x20 || octet == 0x09 }
 
-    /// The value without anything that ends a field.
+    /// Returns the value with control characters replaced, so that it cannot end the header line.
     static func safe(_ value: String) -> String {
         value.utf8.allSatisfy(isSafe) ? value : HeaderText.fieldValue(value, limit: .max)
     }
 
-    /// Writes a piece of a body that comes in chunks.
+    /// Writes one chunk of a chunked body.
     static func writeChunk(_ octets: [UInt8], into output: inout ByteBuffer) {
         output.writeString(String(octets.count, radix: 16))
         output.writeString("\r\n")

@@ -1,20 +1,20 @@
 import NIOCore
 
-/// Takes the body of a request out of what has come: so many octets, or chunks (RFC 9112 section 7.1).
+/// Parses a request body with a fixed length or chunked encoding (RFC 9112 section 7.1).
 struct BodyReader {
     private enum Part {
-        /// Octets of the body, or of a chunk.
+        /// Expecting this many more bytes of the body or of the current chunk.
         case data(Int)
-        /// A line with the size of the next chunk.
+        /// Expecting the size line of the next chunk.
         case size
-        /// The line end behind a chunk.
+        /// Expecting the CRLF after a chunk.
         case chunkEnd
-        /// Fields behind the last chunk, up to an empty line.
+        /// Expecting trailers, up to an empty line.
         case trailer
         case done
     }
 
-    /// Octets of a line that has a chunk's size, and of all fields behind the last chunk.
+    /// The size limits for a chunk size line and for all trailers together, in bytes.
     private static let lineMax = 4_096
     private static let trailerMax = 16_384
 
@@ -36,7 +36,7 @@ struct BodyReader {
         return false
     }
 
-    /// The next octets of the body; nil when there are none now: it is done, or more is yet to come.
+    /// Returns the next bytes of the body, or nil if the body is complete or more input is needed.
     mutating func read(_ input: inout ByteBuffer) throws(RequestError) -> ByteBuffer? {
         while true {
             switch part {
@@ -68,7 +68,7 @@ struct BodyReader {
         }
     }
 
-    /// A line without its end; nil when that is yet to come.
+    /// Reads a line and returns it without its CRLF, or nil if it is incomplete.
     private func line(_ input: inout ByteBuffer, max: Int) throws(RequestError) -> ByteBuffer? {
         guard let length = try Self.lineLength(input.readableBytesUInt8Span, max) else { return nil }
         let line = input.readSlice(length: length)

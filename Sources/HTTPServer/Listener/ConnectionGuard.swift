@@ -1,38 +1,39 @@
 import NIOCore
 
-/// First handler of a connection: ends it when its client is too slow, and lets it end without losing the answer.
+/// The first handler of a connection. It closes connections to slow clients, and performs a lingering close so that the
+/// last response is not lost.
 ///
-/// The phases are told by the handlers behind it; each has one deadline for the whole of it, which single bytes do
-/// not move. Lives on the connection's event loop.
+/// Later handlers set the current phase. Each phase has one deadline, which trickling bytes does not extend. Confined
+/// to the connection's event loop.
 final class ConnectionGuard: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
 
-    /// What the connection is doing, with the deadline it has for it.
+    /// The state of the connection, which determines its timeout.
     enum Phase {
-        /// TLS is being agreed on, or its client has yet to begin with that.
+        /// Waiting for the TLS handshake to start or finish.
         case handshake
-        /// Its protocol is not known yet.
+        /// The protocol has not been detected yet.
         case undecided
         /// Between two requests.
         case idle
-        /// Within the head of a request.
+        /// Reading a request head.
         case head
-        /// Within its body.
+        /// Reading a request body.
         case body
-        /// The server's turn: no deadline.
+        /// Waiting for the server's own handler. There is no timeout.
         case answering
-        /// The client is to take the next piece of the answer.
+        /// Waiting for the client to read the next part of the response.
         case sending
-        /// The last answer is out; what still comes in is dropped, up to a bound.
+        /// The last response has been written. Further input is discarded, up to a limit.
         case lingering
     }
 
-    /// How late an alarm may ring before that says more about the server than about the client.
+    /// A timer that fires later than this indicates a stalled server rather than a slow client.
     private static let latenessMax = TimeAmount.milliseconds(50)
 
     private let limits: HTTPLimits
-    /// Of the two phases that each request has, in the event loop's terms.
+    /// The two timeouts that every request uses, converted once.
     private let idleTime: TimeAmount
     private let headTime: TimeAmount
     private let counters: HTTPCounters
@@ -41,14 +42,14 @@ final class ConnectionGuard: ChannelInboundHandler {
     private var deadline: NIODeadline?
     private var alarm: (at: NIODeadline, task: Scheduled<Void>)?
     private var lingerBytesLeft = 4_194_304
-    /// The socket has taken all of the last answer.
+    /// Whether the last response has been completely written to the socket.
     private var isFlushed = false
-    /// Told when the server goes down, before the handlers behind are: ends an answer that would not end by itself.
+    /// Called on shutdown before later handlers are notified, to cancel a response that would never end on its own.
     var whenQuiescing: (() -> Void)?
-    /// Told when a body is late: whether its client gets a word on it before the connection ends.
+    /// Called when the body times out. Returns true if it sends an error response and closes the connection itself.
     var whenBodyIsLate: (() -> Bool)?
-    /// Whether the client has yet to take answers that have ended for the handlers behind: they would take the
-    /// connection for idle and close it, so that they are told only then that the server goes down.
+    /// Whether batched responses are still being written. The quiesce event is held back until they are, because later
+    /// handlers consider them done and would close the connection as idle.
     var isSendingAhead = false {
         didSet {
             guard !isSendingAhead, isQuiescing else { return }
@@ -59,9 +60,9 @@ final class ConnectionGuard: ChannelInboundHandler {
     private var isQuiescing = false
     private let tls: TLSFront?
     private var isShakingHands = false
-    /// Whether the client has begun with its handshake.
+    /// Whether the client has sent any handshake bytes.
     private var hasHeardClient = false
-    /// Its address, which nobody knows any more when the connection has ended.
+    /// The client's address, saved because it is unavailable after the connection closes.
     private var peer: String?
 
     init(limits: HTTPLimits, counters: HTTPCounters, tls: TLSFront? = nil) {
@@ -72,7 +73,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         self.tls = tls
     }
 
-    /// Takes a place among the handshakes under way; false, and counted, when there is none.
+    /// Reserves a TLS handshake slot. Returns false and counts the rejection if none is free.
     func beginHandshake() -> Bool {
         isShakingHands = counters.beginHandshake(bound: limits.handshakes)
         peer = context?.remoteAddress?.ipAddress
@@ -80,7 +81,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         return isShakingHands
     }
 
-    /// The handshake is over, or there will be none.
+    /// Releases the handshake slot, if this connection holds one.
     func endHandshake() {
         guard isShakingHands else { return }
         isShakingHands = false
@@ -99,7 +100,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         self.context = nil
     }
 
-    /// Starts a phase and its deadline, which replaces the one before.
+    /// Enters a phase and replaces the current deadline with the phase's.
     func enter(_ phase: Phase) {
         self.phase = phase
         guard let context, let time = time(for: phase) else {
@@ -108,7 +109,7 @@ final class ConnectionGuard: ChannelInboundHandler {
         }
         let deadline = context.eventLoop.now + time
         self.deadline = deadline
-        // An alarm that comes earlier sets itself anew: most phases end long before their deadline.
+        // Keep an earlier timer, which reschedules itself when it fires. Most phases end long before their deadline.
         if alarm.map({ $0.at > deadline }) ?? true { setAlarm(deadline, on: context.eventLoop) }
     }
 
@@ -135,7 +136,8 @@ final class ConnectionGuard: ChannelInboundHandler {
         guard let deadline, let context else { return }
         let now = context.eventLoop.now
         guard now >= deadline else { return setAlarm(deadline, on: context.eventLoop) }
-        // What the client has sent in time may not have been read yet: it gets as much more as we are late ourselves.
+        // If the event loop stalled, timely input may still be unread, so extend the deadline by the length of the
+        // stall.
         let lateness = now - deadline
         guard lateness < Self.latenessMax else {
             self.deadline = now + lateness
@@ -155,14 +157,14 @@ final class ConnectionGuard: ChannelInboundHandler {
         context.close(promise: nil)
     }
 
-    /// Ends the connection from this side; call once the last answer is flushed.
+    /// Starts a lingering close. Call it after flushing the last response.
     ///
-    /// A plain close with unread input would make the kernel reset the connection, and the client might never see why.
+    /// Closing with unread input would make the kernel reset the connection, and the client could lose the response.
     func linger() {
         guard let context, phase != .lingering else { return }
         enter(.lingering)
-        // A connection whose client has closed its sending side would be closed at once, with all that the socket has
-        // not taken yet. An empty write tells when everything before it has gone.
+        // If the client has half-closed, closing our output closes the whole channel and drops unsent data. So wait for
+        // an empty write, which completes after all earlier ones.
         context.writeAndFlush(NIOAny(ByteBuffer())).assumeIsolated().whenComplete { _ in
             self.isFlushed = true
             context.close(mode: .output, promise: nil)
@@ -184,9 +186,9 @@ final class ConnectionGuard: ChannelInboundHandler {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // Who only looks whether the port is open, and resets the connection then, has failed at nothing.
+        // A port probe that connects and resets without sending anything is not a failed handshake.
         if isShakingHands, hasHeardClient {
-            // One failure may show as several errors.
+            // One failure can produce several errors; count only the first.
             endHandshake()
             counters.count(.handshakeFailed)
             tls?.whenFailed(peer, error)

@@ -1,13 +1,13 @@
 import NIOCore
 import Synchronization
 
-/// The open connections of a listener, up to a bound.
+/// Tracks a listener's open connections and enforces the connection limit.
 final class ConnectionSet: Sendable {
     enum Admission {
         case admitted
-        /// Too many are open already.
+        /// The connection limit is reached.
         case full
-        /// The server is going down.
+        /// The server is shutting down.
         case closing
     }
 
@@ -22,7 +22,8 @@ final class ConnectionSet: Sendable {
 
     init(bound: Int) { self.bound = bound }
 
-    /// Takes a connection in until it closes, also one too many, which is told so; none while the server goes down.
+    /// Tracks a connection until it closes. Connections over the limit are tracked too, because they get an error
+    /// response. Nothing is tracked during shutdown.
     func admit(_ channel: any Channel) -> Admission {
         let admission = state.withLock { state -> Admission in
             if state.isDraining { return .closing }
@@ -42,9 +43,9 @@ final class ConnectionSet: Sendable {
         whenEmpty?()
     }
 
-    /// Takes no more connections, closes the idle ones and the others after their answer.
+    /// Stops admitting connections, closes idle ones, and closes the others after their response.
     ///
-    /// - Parameter whenEmpty: called once all are closed, perhaps at once.
+    /// - Parameter whenEmpty: Called when all connections are closed, possibly synchronously.
     func drain(whenEmpty: @escaping @Sendable () -> Void) {
         let channels = state.withLock { state in
             state.isDraining = true

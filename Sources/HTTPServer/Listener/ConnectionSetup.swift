@@ -1,7 +1,7 @@
 package import Basics
 package import NIOCore
 
-/// Sets up the connections of a listener: the one place where it is decided what they speak.
+/// Configures a listener's new connections and selects their protocol.
 struct ConnectionSetup: Sendable {
     let responder: any HTTPResponder
     let limits: HTTPLimits
@@ -9,15 +9,15 @@ struct ConnectionSetup: Sendable {
     let held: HeldBytes
     let hangReport: HangReport
     let connections: ConnectionSet
-    /// Nil: the listener speaks without TLS.
+    /// Nil if the listener does not use TLS.
     let tls: TLSFront?
-    /// Nil: the listener speaks HTTP/1 alone.
+    /// Nil if the listener supports only HTTP/1.
     let http2: HTTP2Setup?
     var browserGuard = BrowserGuard()
-    /// Has a request answered; the reply may come at once, or later from any thread.
+    /// Submits a request. The response may be delivered synchronously, or later from any thread.
     let submit: @Sendable (HTTPJob) -> Void
 
-    /// Adds the handlers of a new connection; on its event loop.
+    /// Adds the handlers of a new connection. Must be called on its event loop.
     func configure(_ channel: any Channel) throws {
         var refusal: HTTPAnswer?
         switch connections.admit(channel) {
@@ -25,7 +25,7 @@ struct ConnectionSetup: Sendable {
         case .closing: return channel.close(promise: nil)
         case .full:
             counters.count(.refused)
-            // Over TLS a word would cost more than the connection.
+            // With TLS, just close: an error response would need a costly handshake.
             refusal = tls == nil ? responder.answer(to: .tooManyConnections, of: nil) : nil
             if refusal == nil { return channel.close(promise: nil) }
         }
@@ -53,7 +53,7 @@ struct ConnectionSetup: Sendable {
         case .http2:
             guard let http2 else { return try addHTTP1(channel, connectionGuard) }
             counters.count(.http2)
-            // The requests keep deadlines of their own; the guard's part is the end.
+            // HTTP/2 enforces its own timeouts, so the guard only handles the lingering close.
             connectionGuard.enter(.answering)
             try http2(channel, HTTP2Exchanges(self, channel)) { _ in connectionGuard.linger() }
         case .http1: try addHTTP1(channel, connectionGuard)
@@ -68,7 +68,7 @@ struct ConnectionSetup: Sendable {
         connectionGuard.enter(.head)
     }
 
-    // MARK: What all requests have in common, whatever they came by
+    // MARK: Request handling shared by HTTP/1 and HTTP/2
 
     func origin(of channel: any Channel) -> HTTPCall.Origin {
         HTTPCall.Origin(
@@ -79,7 +79,7 @@ struct ConnectionSetup: Sendable {
             isTLS: tls != nil)
     }
 
-    /// What the head of a request leads to.
+    /// The decision made from a request head.
     enum Beginning {
         case taken(HTTPCall, HTTPPlan)
         case refused(RequestFault, HTTPCall?)
@@ -108,10 +108,10 @@ struct ConnectionSetup: Sendable {
     }
 }
 
-/// Adds HTTP/2 to the end of a connection's pipeline; on its event loop.
+/// Appends the HTTP/2 handlers to a channel's pipeline. Called on the channel's event loop.
 ///
-/// `requests` answers what the port's other protocols do not. `farewell` ends the connection once the last frame is
-/// flushed: by a plain close the client might never see it.
+/// `requests` handles the requests that are not gRPC calls. `farewell` closes the connection gracefully after the last
+/// frame has been flushed, because a plain close could discard that frame.
 package typealias HTTP2Setup =
     @Sendable (
         _ channel: any Channel, _ requests: any HTTP2Requests, _ farewell: @escaping (any Channel) -> Void

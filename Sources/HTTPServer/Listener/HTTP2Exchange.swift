@@ -1,7 +1,8 @@
 import Basics
 import NIOCore
 
-/// Answers the requests of one HTTP/2 connection as those of HTTP/1.1 are answered. Lives on its event loop.
+/// Serves the plain requests of one HTTP/2 connection through the same path as HTTP/1.1. Confined to the connection's
+/// event loop.
 final class HTTP2Exchanges: HTTP2Requests {
     let setup: ConnectionSetup
     let origin: HTTPCall.Origin
@@ -16,10 +17,10 @@ final class HTTP2Exchanges: HTTP2Requests {
 
     func request(on stream: any HTTP2Stream) -> any HTTP2Request { HTTP2Exchange(self, stream) }
 
-    /// Octets of all bodies that have not been answered.
+    /// The total body bytes of requests that have no response yet.
     private var bodies = 0
 
-    /// Takes memory for a part of a body; false where there is none, or the bodies of this connection have their part.
+    /// Reserves memory for part of a body. Returns false if the shared budget or the connection's share is exhausted.
     func reserve(ofBody octets: Int) -> Bool {
         guard bodies + octets <= setup.limits.connectionBodyBytes, setup.held.reserve(octets) else { return false }
         bodies += octets
@@ -28,11 +29,12 @@ final class HTTP2Exchanges: HTTP2Requests {
 
     func forget(ofBody octets: Int) { bodies -= octets }
 
-    /// Octets of long answers that the client has not taken.
+    /// The total bytes of large responses that the client has not read yet.
     private var answers = 0
     private static let longAnswer = 1 << 16
 
-    /// The same for a whole answer. Short ones do not count, and one long one is always taken.
+    /// Reserves memory for a response. The per-connection limit ignores small responses and always admits one large
+    /// one.
     func reserve(ofAnswer octets: Int) -> Bool {
         guard octets > Self.longAnswer else { return setup.held.reserve(octets) }
         guard answers == 0 || answers + octets <= setup.limits.connectionAnswerBytes, setup.held.reserve(octets) else {
@@ -45,15 +47,15 @@ final class HTTP2Exchanges: HTTP2Requests {
     func forget(ofAnswer octets: Int) { if octets > Self.longAnswer { answers -= octets } }
 }
 
-/// One request over HTTP/2, and its answer.
+/// One HTTP/2 request and its response.
 final class HTTP2Exchange: HTTP2Request {
     private enum State {
-        /// Within the request.
+        /// Reading the request.
         case receiving
         case answering
-        /// Within an answer that comes piece by piece.
+        /// Sending a streamed response.
         case streaming
-        /// The last part of the answer is on its way, or the stream is closed.
+        /// The last part of the response has been queued, or the stream is closed.
         case finished
     }
 
@@ -63,17 +65,17 @@ final class HTTP2Exchange: HTTP2Request {
     private var state = State.receiving
     private var isHead = false
     private var request: (call: HTTPCall, plan: HTTPPlan)?
-    /// What has come of its body.
+    /// The body received so far.
     private var body: [UInt8] = []
     private var bodyOctets = 0
-    /// Of a whole answer that the client has not taken.
+    /// The size of a buffered response that the client has not read yet.
     private var answerOctets = 0
     private var heldHere = 0
-    /// The server ends: nothing is waited for any more.
+    /// Whether the server is shutting down, in which case long polls are cancelled immediately.
     private var isStopping = false
-    /// Ends a body that is late, then the wait for a server that hangs.
+    /// The body timeout, later reused for the hang check.
     private var timer: Scheduled<Void>?
-    /// Ends what makes the pieces of the answer, or the wait for one.
+    /// Cancels the task that is producing or streaming the response.
     private var whenGone: (@Sendable () -> Void)?
     private var endsAtStop = true
 
@@ -82,7 +84,7 @@ final class HTTP2Exchange: HTTP2Request {
         self.stream = stream
     }
 
-    // MARK: The request
+    // MARK: Request
 
     func begin(_ request: HTTP2Head) {
         isHead = request.method == "HEAD"
@@ -134,7 +136,7 @@ final class HTTP2Exchange: HTTP2Request {
         if case .answering = state, setup.hangReport.covers(call.target) { checkHealth() }
     }
 
-    /// Answers in the place of a server that hangs, to those who ask how it is.
+    /// Sends the hang report if a status request is still pending after `healthTime` and the server has hung.
     private func checkHealth() {
         timer = connection.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.healthTime)) {
             guard case .answering = self.state else { return }
@@ -143,7 +145,7 @@ final class HTTP2Exchange: HTTP2Request {
         }
     }
 
-    // MARK: The end
+    // MARK: Closing
 
     func serverStops() {
         isStopping = true
@@ -156,7 +158,7 @@ final class HTTP2Exchange: HTTP2Request {
         release(heldHere)
     }
 
-    /// Nothing more is to be done for the request.
+    /// Marks the request as finished, and cancels its timer and task.
     private func finish() {
         state = .finished
         timer?.cancel()
@@ -185,9 +187,9 @@ final class HTTP2Exchange: HTTP2Request {
         stream.breakOff()
     }
 
-    // MARK: The answer
+    // MARK: Response
 
-    /// Sends a whole answer.
+    /// Sends a buffered response.
     private func send(_ answer: HTTPAnswer) {
         finish()
         release(heldHere)
@@ -198,7 +200,7 @@ final class HTTP2Exchange: HTTP2Request {
                 guard let refusal = setup.responder.answer(to: .noMemory(octets: octets.count), of: nil) else {
                     return stream.breakOff()
                 }
-                // It is short, and said without asking for memory.
+                // The error is small, so it bypasses the memory budget.
                 sendHead(of: refusal, isLast: false)
                 return sendBody(refusal.bytes)
             }

@@ -1,10 +1,9 @@
 import Basics
 
-/// Takes the head of a request that came over HTTP/2 for one of HTTP/1.1 (RFC 9113 §8.3), and refuses what the two, or
-/// a proxy between them, might read differently.
+/// Converts an HTTP/2 request head to its HTTP/1.1 form (RFC 9113 §8.3), rejecting anything that the two protocols or a
+/// proxy could interpret differently.
 ///
-/// Whoever speaks HTTP/2 has seen to the form of names, and to the pseudo-header fields: each is there once, and before
-/// all others.
+/// The HTTP/2 layer has already validated header names, and that pseudo-headers are unique and come first.
 struct HTTP2HeadReader {
     let limits: HTTPLimits
 
@@ -46,7 +45,7 @@ struct HTTP2HeadReader {
         guard octets <= limits.headerFieldBytes else { throw .tooLong }
         var hasLength = false
         for (name, value) in request.fields {
-            // With the signs between them, as HTTP/1.1 has them.
+            // Add the colon, space and CRLF, as in HTTP/1.1.
             let count = name.utf8.count + value.utf8.count + 4
             octets += count
             guard count <= limits.headerFieldBytes, octets <= limits.headerBytes else { throw .tooLong }

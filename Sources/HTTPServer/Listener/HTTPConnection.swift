@@ -1,72 +1,72 @@
 import Basics
 import NIOCore
 
-/// One HTTP/1.1 connection: collects a request, has it answered, sends the answer, and goes on with the next.
+/// The channel handler for one HTTP/1.1 connection. It reads a request, runs its handler, writes the response, and
+/// repeats.
 ///
-/// Small answers to requests that were read together are sent together, ahead of what the client takes; it must have
-/// taken them all before a request that is read later is answered. Lives on the connection's event loop.
+/// Small responses to pipelined requests are batched into one write. If the client is slow to read a batch, later
+/// requests wait. Confined to the connection's event loop.
 final class HTTPConnection: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// Bytes of an answer that are sent under one deadline.
+    /// The number of response bytes that one write timeout covers.
     static let pieceBytes = 262_144
-    /// Bytes of answers that are written before they are sent together; a system call for each would cost more than
-    /// the rest of a small answer. One that does not fit is sent by itself, and the next request waits for it.
+    /// The maximum size of a batch of responses. Batching matters because a system call costs more than the rest of a
+    /// small response. A response that does not fit is sent on its own, and the next request waits for it.
     static let aheadBytes = 65_536
-    /// Bytes of answers without a body that are sent without a word from the socket that it has taken them: to hear of
-    /// it costs as much as such an answer.
+    /// How many bytes of bodiless responses may be written without a promise. A write promise costs as much as such a
+    /// response.
     private static let unheardBytes = 32_768
-    /// What a head counts for among them.
+    /// The assumed size of a response head, for the two limits above.
     private static let headBytes = 512
-    /// What is read while a request is answered; a client that sends more has to wait.
+    /// How much input is buffered while a request is being handled, before reading pauses.
     private static let unreadBytes = 65_536
 
     private let connectionGuard: ConnectionGuard
     private let setup: ConnectionSetup
-    /// What the first request is told, and then the connection ends.
+    /// If set, the response to the first request, after which the connection closes.
     private let refusal: HTTPAnswer?
     private var state = HTTPConnectionState.idle
     private var requests: RequestReader
-    /// The request under way, and what its head has led to.
+    /// The current request. `exchange` holds what affects its response, and `request` holds the call and its plan.
     private var exchange = Exchange()
     private var request: PlannedRequest?
-    /// What has come of its body.
+    /// The body received so far.
     private var body: [UInt8] = []
     private var heldHere = 0
 
     private var writer = AnswerWriter()
-    /// Answers that are written and not sent.
+    /// Responses that have been serialized but not yet written to the channel.
     private var output = ByteBuffer()
-    /// Of the answers that have ended for us and that the client has not taken: their bytes, and those of `heldHere`
-    /// among them.
+    /// The batched responses that the socket has not accepted yet: their size, and their share of `heldHere`.
     private var ahead = (bytes: 0, held: 0)
-    /// Bytes that were sent since the socket was last heard to have taken all.
+    /// The bytes written without a promise since the last confirmed write.
     private var unheard = 0
-    /// The answers ahead are sent, and requests wait until the client has taken them.
+    /// Whether request processing is paused until the flushed batch has been written.
     private var isHeldUp = false
 
-    /// More of what was read from the socket may come before `channelReadComplete`.
+    /// Whether a read is in progress, so `channelReadComplete` will follow.
     private var isReading = false
-    /// Within the loop of `goOn`.
+    /// Whether the request processing loop is running. Prevents reentrancy.
     private var isGoingOn = false
-    /// Somebody wants to read, and was told to wait.
+    /// Whether a `read` was suppressed for backpressure and must be issued later.
     private var owesRead = false
     private var inputClosed = false
-    /// The connection has ended, as far as this handler knows; to ask the channel costs more.
+    /// Whether the connection is known to be closed. Cached because querying the channel costs more.
     private var isClosed = false
-    /// The server ends: what has come of requests is answered, and no more.
+    /// Whether the server is shutting down, so the connection closes after the requests already received.
     private var isStopping = false
-    /// This connection for other threads; nil once it has ended.
+    /// A handle to this connection for other threads. Nil after the handler is removed.
     private var bound: BoundTaker?
     private var origin = HTTPCall.Origin()
     private var healthCheck: Scheduled<Void>?
-    /// Ends what makes the pieces of the answer under way, or the wait for one.
+    /// Cancels the task that is producing or streaming the current response.
     private var whenGone: (@Sendable () -> Void)?
     private var endsAtStop = true
 
-    /// - Parameter refusal: for a connection that is one too many.
+    /// - Parameter refusal: The error response for a connection that is over the limit or lacks required TLS.
     init(connectionGuard: ConnectionGuard, setup: ConnectionSetup, refusal: HTTPAnswer? = nil) {
         self.connectionGuard = connectionGuard
         self.setup = setup
@@ -74,7 +74,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         requests = RequestReader(limits: setup.limits)
     }
 
-    // MARK: The channel
+    // MARK: Channel events
 
     func handlerAdded(context: ChannelHandlerContext) {
         connectionGuard.whenQuiescing = { [weak self] in
@@ -145,7 +145,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         context.close(promise: nil)
     }
 
-    /// Ends the connection when the socket has taken all that was sent.
+    /// Closes the connection after all pending writes have completed.
     private func closeWhenTaken(_ context: ChannelHandlerContext) {
         guard unheard > 0 else { return close(context) }
         context.writeAndFlush(wrapOutboundOut(ByteBuffer())).assumeIsolated().whenComplete { _ in self.close(context) }
@@ -153,10 +153,10 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     // MARK: Requests
 
-    /// Has all requests answered that are there, one after the other.
+    /// Processes the buffered requests in order.
     ///
-    /// A request that is answered at once has its answer when the call inside returns; the loop goes on then, since
-    /// calls within calls would fill the stack.
+    /// After a synchronous response, this loop continues with the next request. Recursing instead would overflow the
+    /// stack on a long pipeline.
     private func goOn(_ context: ChannelHandlerContext) {
         guard !isGoingOn else { return }
         isGoingOn = true
@@ -185,10 +185,10 @@ final class HTTPConnection: ChannelDuplexHandler {
         if owesRead { read(context: context) }
     }
 
-    /// Whether requests may come, or have come and wait.
+    /// Whether more requests are buffered or may still arrive.
     private var hasMoreRequests: Bool { !inputClosed || requests.hasBegun }
 
-    /// The client has sent all that it will send.
+    /// Handles the client's half-close.
     private func endOfInput(_ context: ChannelHandlerContext) {
         if state == .receiving || requests.hasBegun {
             refuse(.malformed(expected: "a complete request"), context: context)
@@ -198,7 +198,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     private func refuse(_ error: RequestError, _ context: ChannelHandlerContext) {
-        // What it was cannot be known.
+        // The head could not be parsed, so its version and method are unknown.
         if case .idle = state { exchange = Exchange() }
         if let refusal { return last(refusal, context: context) }
         refuse(error.fault(setup.limits), context: context)
@@ -207,7 +207,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func receive(_ head: RequestHead, _ context: ChannelHandlerContext) {
         exchange = Exchange(
             isHTTP10: head.isHTTP10, isHead: head.method == .head,
-            // The client may go on in that protocol.
+            // After an upgrade request or CONNECT, the client may continue in another protocol.
             keepsAlive: head.keepsAlive && !head.asksForUpgrade && head.method.text != "CONNECT")
         if let refusal { return last(refusal, context: context) }
         let (call, plan): (HTTPCall, HTTPPlan)
@@ -225,12 +225,12 @@ final class HTTPConnection: ChannelDuplexHandler {
         request = PlannedRequest(call: call, plan: plan)
         if call.bodyLength != .none { connectionGuard.enter(.body) }
         if wantsContinue {
-            // Behind the answers to earlier requests.
+            // Queue it after the responses to earlier requests.
             output.writeString(AnswerWriter.goOn)
         }
     }
 
-    /// Takes what has come of the body. Whether that is all, and the request is still to be answered.
+    /// Consumes the available body bytes. Returns true if the body is complete and the request has not been rejected.
     private func readBody(_ context: ChannelHandlerContext) throws(RequestError) -> Bool {
         while let octets = try requests.nextOfBody() {
             guard case .read = request?.plan else { continue }
@@ -262,7 +262,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if setup.hangReport.covers(request.call.target) { checkHealth(context) }
     }
 
-    /// Answers in the place of a server that hangs, to those who ask how it is.
+    /// Sends the hang report if a status request is still pending after `healthTime` and the server has hung.
     private func checkHealth(_ context: ChannelHandlerContext) {
         healthCheck?.cancel()
         healthCheck = context.eventLoop.assumeIsolated().scheduleTask(in: TimeAmount(setup.limits.healthTime)) {
@@ -272,9 +272,9 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    // MARK: Answers
+    // MARK: Responses
 
-    /// This connection, for those who make answers.
+    /// Adapts the connection to `AnswerTaker`.
     private final class Taker: AnswerTaker {
         let connection: HTTPConnection
         let context: ChannelHandlerContext
@@ -306,9 +306,9 @@ final class HTTPConnection: ChannelDuplexHandler {
         whenGone = nil
         healthCheck?.cancel()
         healthCheck = nil
-        // A HEAD gets the length and no more.
+        // A response to HEAD has no body.
         let size = exchange.isHead ? 0 : answer.bytes.count
-        // The request is done with.
+        // Release the request body's memory.
         if heldHere > ahead.held { release(heldHere - ahead.held) }
         if size > 0 {
             guard setup.held.reserve(size) else {
@@ -331,7 +331,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if !isReading { flushAhead(context) }
     }
 
-    /// Sends what is written ahead; a client that does not take it at once is waited for.
+    /// Flushes the batched responses. If the socket does not accept them immediately, pauses request processing.
     private func flushAhead(_ context: ChannelHandlerContext) {
         guard output.readableBytes > 0 else { return }
         let (bytes, held) = ahead
@@ -356,7 +356,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         return output
     }
 
-    /// The client has the answers ahead.
+    /// Handles the completed write of a batch.
     private func taken(_ bytes: Int, held: Int, _ context: ChannelHandlerContext) {
         ahead = (ahead.bytes - bytes, ahead.held - held)
         unheard = 0
@@ -371,7 +371,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         case .idle: connectionGuard.enter(requests.hasBegun ? .head : .idle)
         case .receiving: connectionGuard.enter(.body)
         case .answering: connectionGuard.enter(.answering)
-        // What is sent now has a deadline of its own.
+        // These states manage their own timeout.
         case .sending, .streaming, .finished: break
         }
         connectionGuard.isSendingAhead = false
@@ -384,7 +384,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         case (.head(let answer), .answering) where context.channel.isActive && !inputClosed:
             flushAhead(context)
             state = .streaming
-            // HTTP/1.0 has no chunks: the end of the connection is the end of the body.
+            // HTTP/1.0 has no chunked encoding, so closing the connection ends the body.
             if exchange.isHTTP10 { exchange.keepsAlive = false }
             writer.write(answer, to: exchange, keepsAlive: exchange.keepsAlive && !isStopping, into: &output)
             sendPiece(held: 0, context, done)
@@ -408,7 +408,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             close(context)
             done(true)
         case (.head, _):
-            // The client has gone before its wait began: nobody reads an answer.
+            // The client disconnected before the stream started.
             close(context)
             done(false)
         default:
@@ -426,7 +426,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    /// Sends an answer by itself, behind those ahead.
+    /// Sends a response on its own, after any batched ones.
     private func send(_ answer: HTTPAnswer, keepsAlive: Bool, _ context: ChannelHandlerContext) {
         flushAhead(context)
         connectionGuard.enter(.sending)
@@ -447,8 +447,8 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
     }
 
-    /// The client has an answer that was sent by itself. Only now the next request is answered: a client that asks on
-    /// without reading would have the server hold answer upon answer.
+    /// Handles the completed write of an unbatched response. Only now is the next request processed, so that a client
+    /// that pipelines without reading cannot make responses pile up.
     private func sent(keepsAlive: Bool, _ context: ChannelHandlerContext) {
         release(heldHere - ahead.held)
         guard context.channel.isActive else { return }
@@ -464,18 +464,18 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     private func release(_ bytes: Int) {
-        // Nothing is left of it where the connection has ended meanwhile.
+        // The memory was already released if the connection has closed.
         let released = min(bytes, heldHere)
         guard released > 0 else { return }
         setup.held.release(released)
         heldHere -= released
     }
 
-    // MARK: Refusals
+    // MARK: Errors
 
-    /// Refuses a request; the answer is the last of its connection.
+    /// Rejects a request and closes the connection after the error response.
     ///
-    /// - Returns: false when there is nothing to say, and the connection is closed.
+    /// - Returns: False if the responder has no error response, in which case the connection is closed immediately.
     @discardableResult
     private func refuse(_ fault: RequestFault, of call: HTTPCall? = nil, context: ChannelHandlerContext) -> Bool {
         setup.counters.count(fault)
@@ -487,7 +487,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         return true
     }
 
-    /// Sends the last answer of the connection.
+    /// Sends a response and then closes the connection.
     private func last(_ answer: HTTPAnswer, context: ChannelHandlerContext) {
         state = .finished
         whenGone?()

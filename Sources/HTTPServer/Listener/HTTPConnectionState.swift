@@ -1,29 +1,29 @@
-/// What a connection of HTTP/1.1 does.
+/// The state of an HTTP/1.1 connection.
 enum HTTPConnectionState {
-    /// Between requests, or within the head of one.
+    /// Waiting for a request, or reading its head.
     case idle
-    /// Within the body of a request.
+    /// Reading a request body.
     case receiving
     case answering
-    /// A whole answer is on its way, and it is not the last.
+    /// Writing a buffered response. The connection stays open afterwards.
     case sending
-    /// Within an answer that comes piece by piece.
+    /// Sending a streamed response.
     case streaming
-    /// The last answer is on its way or out.
+    /// The last response is being written or has been written.
     case finished
 }
 
-/// A request whose body is yet to come, and what its head has led to.
+/// A request that is waiting for its body, with the plan made from its head.
 struct PlannedRequest {
     var call: HTTPCall
     let plan: HTTPPlan
 }
 
 extension HTTPCall.BodyLength {
-    /// An unwanted body up to this size is read away, so that the connection can be kept.
+    /// An unneeded body up to this size is read and discarded, so that the connection can be reused.
     private static let unwantedBytes = 65_536
 
-    /// Whether the end of a body that nobody wants is waited for.
+    /// Returns whether to read and discard an unneeded body rather than close the connection.
     func isReadAway(wantsContinue: Bool) -> Bool {
         switch self {
         case .none: true

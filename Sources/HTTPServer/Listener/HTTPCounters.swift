@@ -1,45 +1,45 @@
 import Basics
 import Synchronization
 
-/// What a listener and the doors behind it count: every bound they keep has a number that shows when it was reached.
+/// The metrics of an HTTP listener and its APIs. Every limit has a counter for when it is reached.
 package final class HTTPCounters: Sendable {
-    /// Events that are only counted.
+    /// A counted event.
     package enum Event: String, CaseIterable, Sendable {
-        /// Connections taken.
+        /// Connections accepted.
         case accepted
-        /// Connections refused because the bound was reached.
+        /// Connections rejected at the connection limit.
         case refused
-        /// Connections that spoke HTTP/2.
+        /// Connections that used HTTP/2.
         case http2
-        /// Connections that spoke TLS.
+        /// Connections that completed a TLS handshake.
         case tls
-        /// Connections refused because they did not, where TLS is spoken.
+        /// Plaintext connections rejected on a TLS port.
         case withoutTLS = "without_tls"
-        /// Handshakes of TLS that failed.
+        /// Failed TLS handshakes.
         case handshakeFailed = "handshake_failed"
-        /// Handshakes that were cut because they did not end.
+        /// TLS handshakes that timed out.
         case handshakeTimeout = "handshake_timeout"
-        /// Connections closed because too many handshakes were under way.
+        /// Connections closed at the limit on concurrent handshakes.
         case handshakeRefused = "handshake_refused"
-        /// Requests that were no HTTP.
+        /// Malformed requests.
         case malformed
         /// Heads above the header limits.
         case headTooLarge = "head_too_large"
         /// Bodies above the body limit.
         case bodyTooLarge = "body_too_large"
-        /// Connections cut before it was known what they speak.
+        /// Connections that timed out before their protocol was detected.
         case undecidedTimeout = "undecided_timeout"
-        /// Connections cut before a whole head came.
+        /// Connections that timed out sending a request head.
         case headTimeout = "head_timeout"
-        /// Connections cut within a body.
+        /// Requests that timed out sending a body.
         case bodyTimeout = "body_timeout"
-        /// Kept connections closed for idleness.
+        /// Keep-alive connections closed for being idle.
         case idleTimeout = "idle_timeout"
-        /// Connections cut because the client did not read.
+        /// Connections closed because the client stopped reading.
         case writeTimeout = "write_timeout"
-        /// Bodies and answers withheld because too many were held already.
+        /// Bodies and responses rejected because the memory budget was exhausted.
         case answerRefused = "answer_refused"
-        /// Event streams refused because the bound was reached.
+        /// Event streams rejected at the stream limit.
         case streamRefused = "stream_refused"
     }
 
@@ -48,18 +48,18 @@ package final class HTTPCounters: Sendable {
         package let status: Int
     }
 
-    /// One consistent reading.
+    /// A consistent snapshot of the counters.
     package struct Snapshot: Sendable {
         package fileprivate(set) var events: [Event: Int] = [:]
         package fileprivate(set) var requests: [RequestKind: Int] = [:]
         package fileprivate(set) var openConnections = 0
         package fileprivate(set) var openStreams = 0
-        /// Handshakes of TLS under way.
+        /// The number of TLS handshakes in progress.
         package fileprivate(set) var handshakes = 0
-        /// Answers by the first of `latencyBounds` that they kept; the last place has those beyond all.
+        /// Non-cumulative response counts for each bucket of `latencyBounds`, followed by the overflow bucket.
         package fileprivate(set) var latencies = [Int](repeating: 0, count: HTTPCounters.latencyBounds.count + 1)
         package fileprivate(set) var latencySeconds = 0.0
-        /// Octets of bodies and answers in flight.
+        /// The memory held by request bodies and unsent responses.
         package fileprivate(set) var heldBytes = 0
     }
 
@@ -79,14 +79,14 @@ package final class HTTPCounters: Sendable {
         return snapshot
     }
 
-    /// Tells from now on how much is held there.
+    /// Sets the memory budget whose usage `snapshot` reports.
     func follow(_ held: HeldBytes) { self.held.withLock { $0 = held } }
 
     package func count(_ event: Event) {
         state.withLock { $0.events[event, default: 0] += 1 }
     }
 
-    /// Counts a request that the listener refuses.
+    /// Counts a request that the listener rejects.
     func count(_ fault: RequestFault) {
         switch fault {
         case .headTooLong: count(.headTooLarge)
@@ -101,7 +101,7 @@ package final class HTTPCounters: Sendable {
         state.withLock { $0.events[event, default: 0] }
     }
 
-    /// Counts one answered request. Operations are the routes' names, so the table is bounded by routes times statuses.
+    /// Counts a completed request. `operation` is a route name, so the table has at most routes times statuses entries.
     package func answered(operation: String, status: Int, seconds: Double) {
         let place = Self.latencyBounds.firstIndex { seconds <= $0 } ?? Self.latencyBounds.count
         state.withLock { state in
@@ -115,7 +115,7 @@ package final class HTTPCounters: Sendable {
 
     func closeConnection() { state.withLock { $0.openConnections -= 1 } }
 
-    /// Takes a place for an event stream; false, and counted, when `bound` are open.
+    /// Reserves an event stream slot. Returns false and counts the rejection if `bound` streams are open.
     func openStream(bound: Int) -> Bool {
         state.withLock { state in
             guard state.openStreams < bound else {
@@ -127,7 +127,7 @@ package final class HTTPCounters: Sendable {
         }
     }
 
-    /// Takes a place for a handshake of TLS; false, and counted, when `bound` are under way.
+    /// Reserves a TLS handshake slot. Returns false and counts the rejection if `bound` handshakes are in progress.
     func beginHandshake(bound: Int) -> Bool {
         state.withLock { state in
             guard state.handshakes < bound else {

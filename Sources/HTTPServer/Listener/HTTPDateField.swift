@@ -1,11 +1,11 @@
 import RegistryStore
 
-/// The value of `Date` fields, written once a second: to write it costs as much as half a small answer.
+/// Caches the `Date` header for one second, because formatting it costs half as much as a small response.
 struct HTTPDateField {
     private var second = Int64.min
     private var text = ""
 
-    /// The field's value now.
+    /// The current header value.
     var value: String {
         mutating get {
             let now = RegistryClock.system.unixMilliseconds()

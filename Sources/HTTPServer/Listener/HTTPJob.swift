@@ -1,34 +1,35 @@
 import NIOCore
 
-/// Who sends the answer to a request on: a connection of HTTP/1.1, or a stream of HTTP/2. To be used on its event loop.
+/// The destination of a response: an HTTP/1.1 connection or an HTTP/2 stream. Use it only on its event loop.
 protocol AnswerTaker: AnyObject {
-    /// Notes what ends the wait for the answer to the request under way, when the client goes.
+    /// Registers a callback that cancels the current request's task if the client disconnects.
     ///
-    /// - Parameter endsAtStop: whether it ends also when the server goes down.
+    /// - Parameter endsAtStop: Whether to also call it when the server shuts down.
     func wait(endsAtStop: Bool, whenGone: @escaping @Sendable () -> Void)
-    /// Takes a whole answer to the request under way.
+    /// Sends a buffered response to the current request.
     func answered(_ answer: HTTPAnswer)
-    /// Sends a part of an answer that comes piece by piece.
+    /// Sends part of a streamed response.
     ///
-    /// - Parameter done: told once the client has the part; false when it will never have it.
+    /// - Parameter done: Called with true when the part has been written, or false if it never will be.
     func stream(_ part: HTTPJob.Part, done: @escaping (Bool) -> Void)
 }
 
-/// An `AnswerTaker` for those on other threads, as one reference: each request copies it several times.
+/// A sendable handle to an `AnswerTaker`. It is a class so that the several copies per request each retain only one
+/// reference.
 final class BoundTaker: Sendable {
     private let taker: NIOLoopBound<any AnswerTaker>
 
-    /// To be made on the event loop of the taker.
+    /// Must be called on `eventLoop`.
     init(_ taker: any AnswerTaker, on eventLoop: any EventLoop) {
         self.taker = NIOLoopBound(taker, eventLoop: eventLoop)
     }
 
     var eventLoop: any EventLoop { taker.eventLoop }
-    /// On the event loop alone.
+    /// Access this only on `eventLoop`.
     var value: any AnswerTaker { taker.value }
 }
 
-/// A request to be answered, and where the answer goes.
+/// A request, its handler and the destination of its response.
 struct HTTPJob: Sendable {
     let call: HTTPCall
     let handle: @Sendable (HTTPCall) -> Answering<HTTPAnswer>
@@ -38,12 +39,12 @@ struct HTTPJob: Sendable {
         case head(HTTPAnswer)
         case piece([UInt8])
         case end
-        /// The answer ends in the middle, for the client to see.
+        /// Aborts the response so that the client can see it is incomplete.
         case breakOff
     }
 
-    /// Has the request answered; gives the rest of the work for an answer that has to be waited for, or that comes
-    /// piece by piece, else nil.
+    /// Runs the handler. Returns the remaining asynchronous work for a deferred or streamed response, or nil if the
+    /// response is done.
     func run() -> (@Sendable () async -> Void)? {
         switch handle(call) {
         case .now(let answer): return send(answer)
@@ -53,7 +54,8 @@ struct HTTPJob: Sendable {
         }
     }
 
-    /// Waits for something by a task that is cancelled when the client goes away, or the server stops.
+    /// Runs `wait` in a task that is cancelled when the client disconnects or, if `endsAtStop` is true, when the server
+    /// shuts down.
     private func whileThere<Value: Sendable>(
         endsAtStop: Bool = true, _ wait: @escaping @Sendable () async -> Value
     ) async -> Value {
@@ -84,22 +86,21 @@ struct HTTPJob: Sendable {
             try await produce { piece in guard await stream(.piece(piece)) else { throw CancellationError() } }
             _ = await stream(.end)
         } catch is CancellationError {
-            // The client went away or the server stops; the end of the body is all that is left to say.
+            // The client disconnected or the server is shutting down, so end the body normally.
             _ = await stream(.end)
         } catch {
             _ = await stream(.breakOff)
         }
     }
 
-    /// Hands a whole answer over, from any thread, at most once; on the connection's own it is written when the call
-    /// returns.
+    /// Delivers a buffered response. Call it at most once, from any thread. On the connection's event loop it is
+    /// synchronous.
     func reply(_ answer: HTTPAnswer) {
         guard taker.eventLoop.inEventLoop else { return taker.eventLoop.execute { reply(answer) } }
         taker.value.answered(answer)
     }
 
-    /// Hands a part of an answer over that comes piece by piece, one after the other; false when the client will not
-    /// have it.
+    /// Delivers the next part of a streamed response and waits for the write. Returns false if the write failed.
     private func stream(_ part: Part) async -> Bool {
         await withCheckedContinuation { done in
             taker.eventLoop.execute { taker.value.stream(part) { done.resume(returning: $0) } }

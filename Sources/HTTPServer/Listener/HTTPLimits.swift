@@ -1,42 +1,41 @@
-/// Bounds of a listener. Each is counted by `HTTPCounters` when it is reached.
+/// The limits and timeouts of a listener. `HTTPCounters` counts each time one is reached.
 package struct HTTPLimits: Sendable {
-    /// Open connections of all addresses together; more are refused (`RequestFault.tooManyConnections`).
+    /// The maximum number of open connections across all addresses (see `RequestFault.tooManyConnections`).
     package var connections = 4096
-    /// Octets of one field of a head, or of its target.
+    /// The maximum size of one header line or of the request line.
     package var headerFieldBytes = 16 << 10
-    /// Octets of all fields together.
+    /// The maximum size of a request head.
     package var headerBytes = 32 << 10
     package var headerFields = 100
-    /// Octets of a body.
+    /// The maximum size of a request body.
     package var bodyBytes = 1 << 20
     /// Overrides `bodyBytes` for requests with these paths.
     package var bodyBytesByPath: [Substring: Int] = [:]
-    /// Octets of bodies and unsent answers that all connections together may hold.
+    /// The memory budget for request bodies and unsent responses across all connections.
     package var heldBytes = 256 << 20
-    /// Octets of the bodies that the requests of one HTTP/2 connection may hold of these.
+    /// The share of that budget that one HTTP/2 connection may use for request bodies.
     package var connectionBodyBytes = 64 << 20
-    /// The same of its long answers.
+    /// The share of that budget that one HTTP/2 connection may use for large responses.
     package var connectionAnswerBytes = 64 << 20
-    /// Handshakes of TLS under way at once; more connections are closed.
+    /// The maximum number of concurrent TLS handshakes. Further connections are closed.
     package var handshakes = 1024
-    /// From the opening of a connection to the end of its handshake of TLS.
+    /// The time allowed from accepting a connection to the end of its TLS handshake.
     package var handshakeTimeout: Duration = .seconds(10)
-    /// For a connection to show which protocol it speaks.
+    /// The time allowed for a client to send enough bytes to detect its protocol.
     package var undecidedTimeout: Duration = .seconds(5)
-    /// From the opening of a connection, or the first octet of a further request, to a whole head.
+    /// The time allowed for a request head, from the start of the connection or the first byte of a later request.
     package var headTimeout: Duration = .seconds(10)
-    /// From a head to the end of its body.
+    /// The time allowed for a request body, from the end of the head.
     package var bodyTimeout: Duration = .seconds(20)
-    /// Between the requests of a connection.
+    /// How long a keep-alive connection may be idle.
     package var idleTimeout: Duration = .seconds(75)
-    /// For a client to take the next piece of an answer (256 KiB).
+    /// The time allowed for a client to read each 256 KiB of a response.
     package var writeTimeout: Duration = .seconds(30)
-    /// How long a question for the server's health may stay without an answer, before the listener looks whether the
-    /// server hangs.
+    /// How long a status request may be pending before the listener checks whether the server has hung.
     package var healthTime: Duration = .seconds(1)
-    /// How long a connection that is being closed is read on, so that its last answer is not lost to a reset.
+    /// How long a closing connection keeps reading, so that a TCP reset does not discard its last response.
     package var lingerTimeout: Duration = .seconds(2)
-    /// How long requests under way may take after the server was told to stop.
+    /// The time allowed for requests in flight to finish during shutdown.
     package var drainTimeout: Duration = .seconds(10)
 
     package init() {}

@@ -4,15 +4,15 @@ package import NIOCore
 import NIOPosix
 import ServiceLifecycle
 
-/// Listens on addresses and has what comes answered: HTTP/1.1, and what the responder's port speaks beside it.
+/// An HTTP/1.1 server with optional TLS and HTTP/2.
 ///
-/// `bind` opens the sockets, `run` answers until it is cancelled or told to go down; then it takes no more connections,
-/// ends the idle ones at once and the others after their answer, within the drain time. Connections are handled on
-/// NIO's event loops and requests answered there, but those that wait by child tasks of `run`: one for each.
+/// `bind` opens the sockets, and `run` serves until cancellation or graceful shutdown. The listener then stops
+/// accepting, closes idle connections, and gives requests in flight `drainTimeout` to finish. Requests are handled on
+/// the NIO event loops; each one that has to wait gets a child task of `run`.
 package final class HTTPListener: Service {
-    /// The addresses listened on, with the real ports.
+    /// The bound addresses, with the actual port numbers.
     package let addresses: [ListenAddress]
-    /// Their sockets, in the same order.
+    /// The listening channels, in the same order as `addresses`.
     package let sockets: [any Channel]
     package let counters: HTTPCounters
     private let limits: HTTPLimits
@@ -36,15 +36,16 @@ package final class HTTPListener: Service {
         connections = setup.connections
     }
 
-    /// Opens the sockets; connections wait in them until `run`.
+    /// Opens the sockets. Requests are queued until `run` is called.
     ///
     /// - Parameters:
-    ///   - held: the memory that bodies and answers share with others; nil: a share of its own, `limits.heldBytes`.
-    ///   - hangReport: reaches who asks only when nothing else waits on the event loops.
-    ///   - tls: has all connections speak TLS; nil: none does.
-    ///   - http2: what is done with connections that begin with HTTP/2's preface; nil: they are refused.
-    ///   - browserGuard: the Origin and Host checks. The default allows no other origin and no extra host name.
-    /// - Throws: when an address cannot be had; none is listened on then.
+    ///   - held: A shared memory budget for bodies and responses. If nil, the listener creates one of
+    ///     `limits.heldBytes`.
+    ///   - hangReport: The fallback for status requests. It works only if nothing blocks the event loops.
+    ///   - tls: If set, all connections must use TLS.
+    ///   - http2: Configures connections that start with the HTTP/2 preface. If nil, they are rejected.
+    ///   - browserGuard: The Origin and Host checks. The default allows no other origin and no extra host name.
+    /// - Throws: `ListenError` if any address cannot be bound. All sockets are then closed.
     package static func bind(
         _ addresses: [ListenAddress], responder: any HTTPResponder, limits: HTTPLimits = HTTPLimits(),
         counters: HTTPCounters, held: HeldBytes? = nil, hangReport: HangReport = HangReport(),
@@ -58,7 +59,7 @@ package final class HTTPListener: Service {
             responder: responder, limits: limits, counters: counters, held: held, hangReport: hangReport,
             connections: ConnectionSet(bound: limits.connections), tls: tls, http2: http2, browserGuard: browserGuard,
             submit: { queue.submit($0) })
-        // Connections have the probes of the socket that they come from.
+        // Accepted connections inherit the listening socket's TCP keepalive options.
         let watched = PeerProbes.options.reduce(
             ServerBootstrap(group: eventLoopGroup).serverChannelOption(.socketOption(.so_keepalive), value: 1)
         ) { $0.serverChannelOption(.tcpOption(NIOBSDSocket.Option(rawValue: $1.name)), value: $1.value) }
@@ -88,7 +89,7 @@ package final class HTTPListener: Service {
             return try await bootstrap.bind(host: address.host, port: address.port).get()
         }
         let socket = try await bootstrap.withBoundSocket(open).get()
-        // NIO has shortened the queue of those who wait, as they do between two runs of the server.
+        // Restore the backlog that NIO shortened. Clients queue in it while the server restarts.
         _ = Glibc.listen(open, 4096)
         return socket
     }
@@ -115,7 +116,7 @@ package final class HTTPListener: Service {
         await close()
     }
 
-    /// Closes sockets and connections without waiting for answers; for a listener that is not run, or no longer.
+    /// Closes all sockets and connections without draining. Use it for a listener that is not running.
     package func close() async {
         queue.finish()
         for socket in sockets { try? await socket.close() }
@@ -129,7 +130,8 @@ package final class HTTPListener: Service {
             connections.drain { queue.finish() }
             connections.closeAll()
         }
-        // Who was taken just before is on the way to an event loop, and is answered, too.
+        // A connection that was just accepted may still be queued for its event loop. Wait for every loop, so that it
+        // is served too.
         let closed = EventLoopFuture.andAllComplete(sockets.map { $0.close() }, on: eventLoop)
         closed.flatMap { [eventLoopGroup] in
             .andAllComplete(eventLoopGroup.makeIterator().map { $0.submit {} }, on: eventLoop)

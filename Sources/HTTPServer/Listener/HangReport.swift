@@ -1,10 +1,9 @@
-/// What the listener answers by itself while the tasks hang that answer requests: how the server is, to those who ask
-/// for it.
+/// A fallback response that the listener itself sends for status requests when the request handlers have hung.
 package struct HangReport: Sendable {
-    /// Paths of the requests that are answered so; nobody else is told.
+    /// The request paths that the fallback applies to.
     package var paths: [String]
-    /// The answer while the server hangs, with its body as octets; nil while it does not. Called on an event loop: it
-    /// must not wait for anything.
+    /// Returns a buffered response if the server has hung, or nil otherwise. Called on an event loop, so it must not
+    /// block.
     package var answer: @Sendable () -> HTTPAnswer?
 
     package init(paths: [String] = [], answer: @escaping @Sendable () -> HTTPAnswer? = { nil }) {
@@ -12,7 +11,7 @@ package struct HangReport: Sendable {
         self.answer = answer
     }
 
-    /// Whether it is for requests with this target.
+    /// Returns whether the fallback applies to a request target.
     func covers(_ target: String) -> Bool {
         let path = target.utf8.prefix { $0 != UInt8(ascii: "?") }
         return paths.contains { $0.utf8.elementsEqual(path) }

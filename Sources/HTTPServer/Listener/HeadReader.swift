@@ -1,12 +1,12 @@
 import NIOCore
 
-/// What comes is no request.
+/// An error from parsing a request.
 enum RequestError: Error {
     case malformed(expected: String)
     case tooLong
     case unsupportedTransferCoding
 
-    /// What the client is told.
+    /// Returns the error to report to the client.
     func fault(_ limits: HTTPLimits) -> RequestFault {
         switch self {
         case .malformed(let expected): .malformed(expected: expected)
@@ -16,18 +16,18 @@ enum RequestError: Error {
     }
 }
 
-/// The head of a request, and what it says about its body and its connection.
+/// A parsed request head, including its framing and connection options.
 struct RequestHead {
     var method = RequestMethod.get
     var target = ""
     var isHTTP10 = false
     var fields: HTTPFields = [:]
     var bodyLength = HTTPCall.BodyLength.none
-    /// How many Host fields it has.
+    /// The number of `Host` headers.
     var hosts = 0
     var keepsAlive = true
     var wantsContinue = false
-    /// Whether it expects something else than a 100.
+    /// Whether `Expect` has a value other than `100-continue`.
     var expectsWonders = false
     var asksForUpgrade = false
     /// Whether it addresses the server by a domain name, which DNS rebinding needs.
@@ -44,13 +44,12 @@ struct RequestHead {
     }
 }
 
-/// Reads the heads of requests (RFC 9112) line by line, as far as they have come.
+/// An incremental, line-by-line parser for request heads (RFC 9112).
 ///
-/// Strict where two programs might read one text differently: lines end with CR and LF, there is one length, no field
-/// goes on in the next line.
+/// To prevent request smuggling, it requires CRLF line endings and a single body length, and rejects folded headers.
 struct HeadReader {
     private let limits: HTTPLimits
-    /// How far the octets were looked at, where the line begins that is looked at, and where the head does.
+    /// Offsets into the input: the scan position, the start of the current line, and the start of the head.
     private var position = 0
     private var lineStart = 0
     private var start = 0
@@ -62,7 +61,7 @@ struct HeadReader {
 
     init(limits: HTTPLimits) { self.limits = limits }
 
-    /// The next head, taken from what is readable; nil: its end is yet to come.
+    /// Consumes and returns the next head, or returns nil if it is incomplete.
     mutating func read(_ input: inout ByteBuffer) throws(RequestError) -> RequestHead? {
         guard try findEnd(input.readableBytesUInt8Span) else {
             if start > 0, !hasRequestLine {
@@ -72,7 +71,7 @@ struct HeadReader {
             return nil
         }
         guard var octets = input.readSlice(length: position) else { return nil }
-        // Who waits for an answer keeps these octets, and all that they share their memory with.
+        // Copy the head out of a much larger read buffer, which a pending request would otherwise retain.
         if octets.storageCapacity > 4 * max(octets.readableBytes, 512) {
             octets = ByteBuffer(bytes: octets.readableBytesView)
         }
@@ -82,7 +81,7 @@ struct HeadReader {
         return head
     }
 
-    /// Makes ready for the next head.
+    /// Resets the parser for the next head.
     private mutating func begin() {
         (position, lineStart, start) = (0, 0, 0)
         (hasRequestLine, hasLength, keepAliveIsAsked) = (false, false, false)
@@ -90,10 +89,10 @@ struct HeadReader {
         head = RequestHead()
     }
 
-    /// Whether the next head has begun to come.
+    /// Whether part of the next head has arrived.
     var hasBegun: Bool { position > start }
 
-    /// Looks at the lines that are there. True at the empty one that ends the head, with `position` behind it.
+    /// Parses the available lines. Returns true at the empty line that ends the head, with `position` just after it.
     private mutating func findEnd(_ octets: Span<UInt8>) throws(RequestError) -> Bool {
         while position < octets.count {
             guard octets[position] == 0x0a else {
@@ -106,7 +105,7 @@ struct HeadReader {
             lineStart = position
             if isEmpty {
                 if hasRequestLine, position - start >= 2, octets[position - 2] == 0x0d { return true }
-                // Some clients send an empty line behind a body.
+                // Some clients send an extra empty line after a body.
                 guard !hasRequestLine else { throw .malformed(expected: "lines that end with CRLF") }
                 start = position
                 continue
@@ -121,7 +120,7 @@ struct HeadReader {
             } else {
                 try readRequestLine(octets, line)
                 hasRequestLine = true
-                // As many as most heads have.
+                // Enough for most requests.
                 places.reserveCapacity(8)
             }
         }
@@ -184,7 +183,7 @@ struct HeadReader {
         return true
     }
 
-    /// Empty for what is no UTF-8.
+    /// Returns the bytes as a string, or an empty string if they are not valid UTF-8.
     private static func text(_ octets: Span<UInt8>) -> String {
         do {
             let text = try UTF8Span(validating: octets)
@@ -194,7 +193,7 @@ struct HeadReader {
         }
     }
 
-    /// Nil for what is no method of HTTP or WebDAV.
+    /// Returns the method, or nil if it is not a known HTTP or WebDAV method.
     static func method(_ octets: Span<UInt8>) -> RequestMethod? {
         methods.first { method in
             let text = method.text.utf8Span.span
@@ -204,7 +203,7 @@ struct HeadReader {
         }
     }
 
-    /// The most frequent first.
+    /// The known methods, most frequent first.
     private static let methods =
         [.put, .get, .post, .delete, .head, .options, .patch]
         + [
@@ -212,7 +211,7 @@ struct HeadReader {
             "PURGE", "LINK", "UNLINK", "NOTIFY", "SUBSCRIBE", "UNSUBSCRIBE", "QUERY",
         ].map(RequestMethod.init)
 
-    // MARK: Fields
+    // MARK: Headers
 
     private mutating func readField(_ octets: Span<UInt8>, _ line: Range<Int>) throws(RequestError) {
         let field = try Self.field(octets, line)
@@ -297,7 +296,7 @@ struct HeadReader {
         Octets.isSame(octets, name.utf8Span.span)
     }
 
-    /// Nil for what is no number; one that no `Int` holds is too long for any bound.
+    /// Parses a decimal number, or returns nil. Overflow yields `Int.max`, which exceeds every limit.
     static func number(_ octets: Span<UInt8>) -> Int? {
         guard octets.count > 0 else { return nil }
         var number = 0

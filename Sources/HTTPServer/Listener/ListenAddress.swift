@@ -5,7 +5,7 @@ package struct ListenAddress: Hashable, Sendable, CustomStringConvertible {
     /// An IPv4 or IPv6 address (without brackets) or a host name.
     package let host: String
     package let port: Int
-    /// A descriptor that listens there already, which the listener takes over; nil: it opens a socket of its own.
+    /// An inherited listening socket to take over. If nil, the listener opens its own.
     package let socket: Int32?
 
     package init(host: String, port: Int, socket: Int32? = nil) {
@@ -17,7 +17,7 @@ package struct ListenAddress: Hashable, Sendable, CustomStringConvertible {
     package var description: String { HostPort.text(host, port) }
 }
 
-/// An address that cannot be listened on, and the system's reason.
+/// A failure to bind an address.
 package struct ListenError: Error, CustomStringConvertible {
     package let address: ListenAddress
     package let reason: String

@@ -1,11 +1,11 @@
 import NIOCore
 
-/// Decides by a connection's first bytes what it speaks, and sets up the pipeline for it.
+/// Detects a connection's protocol from its first bytes and configures the pipeline.
 ///
-/// Where TLS is spoken, the first byte tells whether the client does; then the first bytes within it decide, as without
-/// TLS: who has agreed on HTTP/2 by ALPN begins with its preface, too. Holds at most the 24 bytes of that preface
-/// (RFC 9113 §3.4): one byte that differs decides for HTTP/1.1. What was read goes to the handlers behind it.
-/// `ConnectionGuard` holds the deadline.
+/// On a TLS port, the first byte shows whether the client uses TLS, and detection then continues on the decrypted
+/// bytes. A client that negotiated HTTP/2 through ALPN also sends the preface. The sniffer compares at most the 24
+/// bytes of that preface (RFC 9113 §3.4), selects HTTP/1.1 at the first mismatch, and replays the buffered bytes.
+/// `ConnectionGuard` enforces the timeout.
 final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -13,9 +13,9 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     enum Found { case tls, noTLS, http1, http2 }
 
     static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
-    /// How long a client that has connected may take to ask when the server goes down: nobody else would answer it.
+    /// How long a connected client has to start its request during shutdown, so that it is not dropped unserved.
     private static let patienceAtEnd = TimeAmount.milliseconds(250)
-    /// The type of a record of TLS that has a part of a handshake (RFC 8446 §5.1).
+    /// The content type of a TLS handshake record (RFC 8446 §5.1).
     private static let handshakeRecord: UInt8 = 22
 
     private var held = ByteBuffer()
@@ -24,8 +24,8 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
     private var isQuiescing = false
     private let configure: (Found, any Channel) throws -> Void
 
-    /// - Parameter configure: adds a protocol's handlers at the end of the pipeline, and TLS at its beginning; called
-    ///   on the event loop, once, or once more after TLS.
+    /// - Parameter configure: Appends a protocol's handlers to the pipeline, or prepends TLS. Called on the event loop,
+    ///   once for TLS if it is used and once for the protocol.
     init(expectsTLS: Bool = false, configure: @escaping (Found, any Channel) throws -> Void) {
         self.expectsTLS = expectsTLS
         self.configure = configure
@@ -49,7 +49,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
         }
     }
 
-    /// What has come goes through the pipeline once more, now that TLS is its first handler.
+    /// Adds TLS at the front of the pipeline and replays the bytes through it.
     private func beginTLS(_ data: NIOAny, context: ChannelHandlerContext) {
         expectsTLS = false
         do {
@@ -70,7 +70,7 @@ final class ProtocolSniffer: ChannelInboundHandler, RemovableChannelHandler {
         context.fireChannelRead(wrapInboundOut(held))
         held = ByteBuffer()
         context.fireChannelReadComplete()
-        // Now that the request has begun, the connection ends behind its answer.
+        // The request has started, so the connection can now close after its response.
         if isQuiescing { context.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent()) }
         context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
     }

@@ -1,6 +1,6 @@
 import NIOCore
 
-/// What has come of requests and was not answered yet.
+/// Buffers a connection's input and parses it into request heads and bodies.
 struct RequestReader {
     private var input = ByteBuffer()
     private var heads: HeadReader
@@ -13,26 +13,26 @@ struct RequestReader {
         if input.readableBytes == 0 { input = octets } else { input.writeBuffer(&octets) }
     }
 
-    /// The next head; nil: its end is yet to come. What was read before it must be done.
+    /// Returns the next head, or nil if it is incomplete. The previous body must have been fully read.
     mutating func nextHead() throws(RequestError) -> RequestHead? {
         let head = try heads.read(&input)
         if let head { body = BodyReader(head.bodyLength) }
         return head
     }
 
-    /// The next octets of the body behind the last head; nil when there are none now.
+    /// Returns the next bytes of the current body, or nil if none are available.
     mutating func nextOfBody() throws(RequestError) -> ByteBuffer? { try body.read(&input) }
 
-    /// Whether the body has ended.
+    /// Whether the current body is complete.
     var isWhole: Bool { body.isDone }
 
-    /// Octets that were not looked at.
+    /// The number of buffered bytes not yet consumed.
     var unread: Int { input.readableBytes }
 
-    /// Whether something of a further request has come.
+    /// Whether part of the next request has arrived.
     var hasBegun: Bool { heads.hasBegun || input.readableBytes > 0 }
 
-    /// Gives memory back that holds nothing any more: the socket reads into it again.
+    /// Releases the input buffer if it is empty, so that the channel can reuse it for the next read.
     mutating func rest() { if input.readableBytes == 0 { input = ByteBuffer() } }
 
     mutating func drop() { input = ByteBuffer() }

@@ -1,12 +1,12 @@
 package import NIOCore
 
-/// TLS in front of the connections of a listener, filled in by who knows it.
+/// The TLS hooks of a listener, injected so that this module does not depend on the TLS module.
 package struct TLSFront: Sendable {
-    /// Puts TLS at the beginning of a connection's pipeline; on its event loop.
+    /// Adds TLS at the front of a channel's pipeline. Called on the channel's event loop.
     let secure: @Sendable (any Channel) throws -> Void
-    /// Whether an event of the pipeline says that the handshake is over.
+    /// Returns whether a pipeline event signals a completed handshake.
     let isAgreement: @Sendable (Any) -> Bool
-    /// Told why the handshake with a client has failed; the client's address may not be known.
+    /// Called when a handshake fails, with the client's address if it is known.
     let whenFailed: @Sendable (_ peer: String?, _ reason: any Error) -> Void
 
     package init(
@@ -20,7 +20,7 @@ package struct TLSFront: Sendable {
 }
 
 extension HTTPAnswer {
-    /// To who speaks HTTP without TLS where TLS is spoken.
+    /// The response to a plaintext request on a TLS port.
     static let needsTLS = HTTPAnswer(
         status: .badRequest, headers: [.contentType: "text/plain; charset=utf-8"],
         body: .bytes(Array("This port requires HTTPS: use an https:// URL\n".utf8)))

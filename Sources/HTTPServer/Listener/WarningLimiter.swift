@@ -1,8 +1,8 @@
 package import Logging
 import Synchronization
 
-/// Lets each kind of warning through once per interval and says how many it held back, so that a flood of bad requests
-/// is not a flood of log lines.
+/// Logs each kind of warning at most once per interval, with a count of suppressed ones, so that bad requests cannot
+/// flood the log.
 package final class WarningLimiter: Sendable {
     private struct Window {
         var start: Int64
@@ -26,7 +26,7 @@ package final class WarningLimiter: Sendable {
         logger.warning("\(message())\(more)")
     }
 
-    /// How many were held back since the last line; nil when this one is held back too.
+    /// Returns the number of warnings suppressed since the last one logged, or nil if this one is suppressed too.
     func admit(_ kind: String) -> Int? {
         let time = now()
         return windows.withLock { windows in

@@ -1,15 +1,14 @@
 import Synchronization
 
-/// Has the requests of all connections answered: at once on the connection's event loop, but what has to wait by tasks
-/// of the server.
+/// Runs request handlers synchronously on the event loop, and passes only those that must wait to the server's tasks.
 ///
-/// A request for which nothing waits is done in less time than a task takes to be started, and its answer goes out with
-/// those of the requests that were read together with it.
+/// A synchronous request finishes faster than a task can start, and its response can be batched with others from the
+/// same read.
 final class WorkQueue: Sendable {
     typealias Work = @Sendable () async -> Void
 
-    /// What the server's tasks have to do. Unbounded, and yet no longer than there are requests under way: each
-    /// connection of HTTP/1.1 has one, and those of HTTP/2 pay for theirs from the memory that all share.
+    /// The asynchronous work for the server's tasks. The stream has no limit of its own: an HTTP/1.1 connection has one
+    /// request in flight, and HTTP/2 requests are charged to the shared memory budget.
     let work: AsyncStream<Work>
 
     private let submission: AsyncStream<Work>.Continuation
@@ -17,13 +16,13 @@ final class WorkQueue: Sendable {
 
     init() { (work, submission) = AsyncStream<Work>.makeStream(bufferingPolicy: .unbounded) }
 
-    /// Answers requests from now on; those that came before are work.
+    /// Starts running handlers synchronously. Requests submitted earlier are queued in `work`.
     func start() { isRunning.store(true, ordering: .relaxed) }
 
     /// Ends `work`.
     func finish() { submission.finish() }
 
-    /// Has a job answered. To be called on its connection's event loop.
+    /// Runs a job. Must be called on its connection's event loop.
     func submit(_ job: HTTPJob) {
         if !isRunning.load(ordering: .relaxed) {
             submission.yield { await job.run()?() }

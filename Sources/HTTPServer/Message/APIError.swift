@@ -1,12 +1,12 @@
-/// A refusal in the words of the program whose place a door takes, which its clients compare, and beside them the
-/// reason: what exactly was wrong (field, value, what was expected). How it is written is the door's (`DoorManners`).
+/// An API error. `message` matches the text of the emulated server, because its clients compare it, and `detail` gives
+/// the specific reason: field, value and what was expected. Each API's `DoorManners` encodes it.
 package struct APIError: Error, Sendable {
     package let status: HTTPStatus
     package let message: String
     package let detail: String
-    /// When another try may succeed, in seconds (RFC 9110 section 10.2.3).
+    /// The value for `Retry-After`, in seconds (RFC 9110 section 10.2.3).
     package let retryAfterSeconds: Int?
-    /// What a path takes, when it does not take the method.
+    /// The value for the `Allow` header of a 405 response.
     package private(set) var allowed: String?
 
     package init(
@@ -18,7 +18,7 @@ package struct APIError: Error, Sendable {
         self.retryAfterSeconds = retryAfterSeconds
     }
 
-    /// For a method that the path does not take.
+    /// Creates a 405 error that lists the allowed methods.
     package init(methods allowed: String) {
         self.init(.methodNotAllowed, "Method not allowed", detail: "allowed methods: \(allowed)")
         self.allowed = allowed

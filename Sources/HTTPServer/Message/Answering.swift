@@ -1,11 +1,10 @@
-/// An answer that is there, or that has to be waited for.
+/// A result that is either available immediately or produced asynchronously.
 package enum Answering<Answer: Sendable>: Sendable {
     case now(Answer)
     case later(@Sendable () async -> Answer)
-    /// One that waits for something to happen, as long as the client and the server are there: then the task is
-    /// cancelled.
+    /// A long poll. Its task is cancelled when the client disconnects or the server shuts down.
     case whileThere(@Sendable () async -> Answer)
-    /// One that takes long to make and that nobody needs when the client has gone: then the task is cancelled.
+    /// Slow work. Its task is cancelled when the client disconnects, but may finish during shutdown.
     case unlessGone(@Sendable () async -> Answer)
 }
 

@@ -1,10 +1,10 @@
-/// Server-sent events (WHATWG HTML, section 9.2), written.
+/// Encodes server-sent events (WHATWG HTML, section 9.2).
 package enum EventText {
     package static let headers: HTTPFields = [
         .contentType: "text/event-stream; charset=utf-8", .cacheControl: "no-store",
     ]
 
-    /// One event whose data is an object.
+    /// Encodes an event whose data is a JSON object.
     package static func event(_ name: String, id: Int64?, members: (inout JSONOutput) -> Void) -> [UInt8] {
         var json = JSONOutput()
         json.beginObject()
@@ -15,11 +15,11 @@ package enum EventText {
         return text + Array("data: ".utf8) + json.bytes + Array("\n\n".utf8)
     }
 
-    /// Keeps a silent connection open.
+    /// A comment that keeps an idle connection open.
     package static let heartbeat = Array(": heartbeat\n\n".utf8)
 }
 
-/// Holds one of the bounded places for event streams; gives it back however the stream ends, also when it never began.
+/// Holds one of the limited event stream slots. It is released on deinit, so also if the stream never starts.
 package final class StreamPlace: Sendable {
     private let counters: HTTPCounters
 

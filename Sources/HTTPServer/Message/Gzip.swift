@@ -1,7 +1,7 @@
-/// Compresses answers: RFC 1952 around one RFC 1951 block with the fixed code.
+/// A gzip compressor for responses: RFC 1952 framing around one RFC 1951 block with fixed Huffman codes.
 ///
-/// Ours rather than zlib's, so that no C library and no unsafe buffer stands between a request and its answer. Lists of
-/// instances repeat their member names, which the fixed code already shrinks four- to eightfold. O(n), one pass.
+/// It avoids zlib to keep C code and unsafe buffers out of the request path. Instance lists repeat their field names,
+/// so fixed codes already shrink them four- to eightfold. One pass, O(n).
 package enum Gzip {
     package static func compress(_ input: [UInt8]) -> [UInt8] {
         var out = BitWriter(capacity: input.count / 4 + 64)
@@ -33,7 +33,7 @@ package enum Gzip {
     private static let longestMatch = 258
     private static let shortestMatch = 4
 
-    /// Greedy matching against the last place of the same four octets.
+    /// Compresses by greedily matching against the last occurrence of the same four bytes.
     private static func deflate(_ input: [UInt8], into out: inout BitWriter) {
         out.bits(1, count: 1)
         out.bits(1, count: 2)

@@ -1,12 +1,12 @@
-/// One response of a door, before the listener adds what every answer carries.
+/// An API's response, before the listener adds framing headers and `Date`.
 package struct HTTPAnswer: Sendable {
-    /// Sends one piece of a streamed body and waits until the connection takes it; throws when the client has gone.
+    /// Sends one chunk of a streamed body and waits until it is written. Throws if the client has disconnected.
     package typealias Send = @Sendable ([UInt8]) async throws -> Void
 
     package enum Body: Sendable {
         case bytes([UInt8])
-        /// A body written piece by piece until the closure returns. Its task is cancelled when the client goes away and
-        /// when the server stops; what it throws then ends the body, any other error breaks it off (`BrokenOff`).
+        /// A body that is streamed until the closure returns. Its task is cancelled when the client disconnects or the
+        /// server shuts down. `CancellationError` ends the body normally; any other error aborts it (see `BrokenOff`).
         case stream(@Sendable (@escaping Send) async throws -> Void)
     }
 
@@ -20,7 +20,7 @@ package struct HTTPAnswer: Sendable {
         self.body = body
     }
 
-    /// Leads to another place of this server, whatever was asked (RFC 9110 section 15.4.4).
+    /// Returns a 303 redirect to a path on this server (RFC 9110 section 15.4.4).
     package static func see(_ place: String) -> HTTPAnswer {
         HTTPAnswer(status: .seeOther, headers: [.location: place])
     }
@@ -32,8 +32,7 @@ package struct HTTPAnswer: Sendable {
     }
 }
 
-/// Thrown by what makes a streamed body: it ends in the middle, and the connection with it, so that the client asks
-/// again.
+/// Thrown by a streamed body to abort the response midway, so that the client retries.
 package struct BrokenOff: Error {
     package init() {}
 }

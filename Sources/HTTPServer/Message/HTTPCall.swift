@@ -1,14 +1,14 @@
-/// One request as the doors see it, free of any listener: tests build it by hand, the listener from the wire.
+/// An incoming request as the APIs see it. It is independent of the listener, so tests can construct one directly.
 package struct HTTPCall: Sendable {
-    /// What the head said about the length of the body.
+    /// The body length that the request head declares.
     package enum BodyLength: Hashable, Sendable {
         case none
-        /// Octets by Content-Length, more than 0.
+        /// A `Content-Length` greater than 0.
         case known(Int)
         case chunked
     }
 
-    /// What most copies of a call share, of which each request makes several.
+    /// Shared storage, which makes the several copies per request cheap.
     private final class Head: Sendable {
         let method: RequestMethod
         let target: String
@@ -32,7 +32,7 @@ package struct HTTPCall: Sendable {
         set { head = Head(newValue, target, headers, origin) }
     }
 
-    /// Path and query as they were sent, percent escapes kept; or a whole URL (RFC 9112 section 3.2).
+    /// The request target as sent, still percent-encoded: a path and query, or a full URL (RFC 9112 section 3.2).
     package var target: String {
         get { head.target }
         set { head = Head(method, newValue, headers, origin) }
@@ -45,11 +45,11 @@ package struct HTTPCall: Sendable {
 
     package var origin: Origin { head.origin }
 
-    /// The connection that a request came by: the same for all of its requests, which share one object.
+    /// Information about the connection, shared by all of its requests.
     package final class Origin: Sendable {
         /// Address of the peer without its port, for the log; nil when unknown.
         package let peer: String?
-        /// The address of this node that the connection came in on; nil when unknown.
+        /// The local address that the client connected to, if known.
         package let arrival: ListenAddress?
         /// Whether the connection itself is encrypted.
         package let isTLS: Bool

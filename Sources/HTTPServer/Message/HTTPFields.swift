@@ -1,6 +1,6 @@
 import NIOCore
 
-/// The name of a field of a message, as it is written; requests are searched without regard to letter case.
+/// An HTTP header name. It is written as spelled here and looked up case-insensitively.
 package struct FieldName: Hashable, Sendable {
     let text: String
 
@@ -27,27 +27,27 @@ extension FieldName {
     package static let xContentTypeOptions = FieldName("X-Content-Type-Options")
 }
 
-/// The fields of a request or an answer.
+/// The headers of a request or response.
 ///
-/// Those of a request stay the octets that came, and only what is asked for becomes text.
+/// Request headers stay as raw bytes and are converted to strings only on lookup.
 package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
-    /// Where a field stands in the octets of a request.
+    /// The byte ranges of one header in a request head.
     struct Place: Sendable {
         let name: Range<Int>
         let value: Range<Int>
     }
 
-    /// A type of its own, since arrays of tuples cost more to let go.
+    /// A struct, because arrays of tuples are more expensive to release.
     struct Field: Sendable {
         let name: String
         let value: String
     }
 
-    /// Those of an answer, and of requests made by hand.
+    /// Headers added in code: those of a response, or of a request built by a test.
     private(set) var written: [Field]
     private var received: Received?
 
-    /// Those of a request, as one reference: it is copied more often than read.
+    /// The raw headers of a parsed request. It is a class because it is copied more often than read.
     private final class Received: Sendable {
         let octets: ByteBuffer
         let places: [Place]
@@ -73,13 +73,13 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         written = fields.map { Field(name: $0.0.text, value: $0.1) }
     }
 
-    /// - Parameter places: within the readable octets.
+    /// - Parameter places: Ranges relative to the buffer's readable bytes.
     init(_ octets: ByteBuffer, _ places: [Place]) {
         written = []
         received = Received(octets, places)
     }
 
-    /// The value of a field; those of several with one name stand behind each other, with commas between.
+    /// The value of a header. Repeated headers are joined with commas.
     package subscript(_ name: FieldName) -> String? {
         get {
             var found: String?
@@ -113,14 +113,14 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
         return test(bytes.readableBytesUInt8Span.extracting(place.value))
     }
 
-    /// Adds a field, whether there is one with its name or not.
+    /// Appends a header without replacing others of the same name.
     package mutating func append(_ name: FieldName, _ value: String) {
-        // An answer has some five of them, and the array would grow for every other one.
+        // A response has about five headers, so reserve space to avoid repeated growth.
         if written.count == written.capacity { written.reserveCapacity(max(8, 2 * written.count)) }
         written.append(Field(name: name.text, value: value))
     }
 
-    /// All fields in their order.
+    /// All headers, in order.
     package var all: [(name: String, value: String)] {
         let received = received.map { all in all.places.map { (all.text($0.name), all.text($0.value)) } } ?? []
         return received + written.map { ($0.name, $0.value) }
@@ -135,9 +135,9 @@ package struct HTTPFields: Equatable, Sendable, ExpressibleByDictionaryLiteral {
     }
 }
 
-/// Octets of heads.
+/// ASCII helpers for parsing request heads.
 enum Octets {
-    /// Whether two names are the same but for the case of their letters.
+    /// Compares two byte sequences, ignoring ASCII case.
     static func isSame(_ a: Span<UInt8>, _ b: Span<UInt8>) -> Bool {
         guard a.count == b.count else { return false }
         for place in 0..<a.count where lower(a[place]) != lower(b[place]) { return false }
@@ -146,7 +146,7 @@ enum Octets {
 
     static func lower(_ octet: UInt8) -> UInt8 { octet &- 0x41 < 26 ? octet | 0x20 : octet }
 
-    /// Letters, digits and some signs (RFC 9110 section 5.6.2).
+    /// Returns whether a byte is allowed in a token (RFC 9110 section 5.6.2).
     static func isToken(_ octet: UInt8) -> Bool {
         switch octet {
         case 0x30...0x39, 0x41...0x5a, 0x61...0x7a: true

@@ -1,6 +1,6 @@
 import NIOHTTP1
 
-/// The status of an answer (RFC 9110 section 15).
+/// An HTTP status code (RFC 9110 section 15).
 package struct HTTPStatus: Hashable, Sendable, CustomStringConvertible {
     package let code: Int
 
@@ -8,10 +8,10 @@ package struct HTTPStatus: Hashable, Sendable, CustomStringConvertible {
 
     package var description: String { "\(code)" }
 
-    /// What the code stands for: `Not Found`.
+    /// The reason phrase, such as `Not Found`.
     package var reason: String { HTTPResponseStatus(statusCode: code).reasonPhrase }
 
-    /// Whether an answer may have a body at all.
+    /// Whether a response with this status may have a body.
     var mayHaveBody: Bool { code >= 200 && code != 204 && code != 304 }
 
     package static let ok = HTTPStatus(200)

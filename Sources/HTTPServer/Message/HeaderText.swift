@@ -1,6 +1,6 @@
-/// Values of header fields, read the way RFC 9110 writes them.
+/// Parses and sanitizes header values (RFC 9110).
 package enum HeaderText {
-    /// Without blanks at both ends.
+    /// Returns the text without leading and trailing spaces and tabs.
     package static func trimmed(_ text: some StringProtocol) -> Substring {
         var view = Substring(text)
         while let first = view.first, first == " " || first == "\t" { view.removeFirst() }
@@ -34,13 +34,14 @@ package enum HeaderText {
         return false
     }
 
-    /// Whether a comma separated list holds a word, in any case.
+    /// Returns whether a comma-separated list contains the lowercase `word`, ignoring case.
     package static func list(_ field: String?, contains word: String) -> Bool {
         guard let field else { return false }
         return field.split(separator: ",").contains { trimmed($0).lowercased() == word }
     }
 
-    /// Text made safe for a field value: printable ASCII, everything else as `?`, at most `limit` characters.
+    /// Sanitizes text for a header value: replaces bytes outside printable ASCII with `?` and truncates to `limit`
+    /// bytes.
     package static func fieldValue(_ text: String, limit: Int = 300) -> String {
         let bytes = text.utf8.prefix(limit).map { byte in (0x20...0x7e).contains(byte) ? byte : UInt8(ascii: "?") }
         return String(decoding: bytes, as: UTF8.self)
@@ -48,6 +49,6 @@ package enum HeaderText {
 }
 
 extension StringProtocol {
-    /// Whether two texts have the same octets. `==` would take canonically equivalent texts as equal, as Go does not.
+    /// Compares the UTF-8 bytes, as Go does. `==` would treat canonically equivalent strings as equal.
     package func isExactly(_ other: some StringProtocol) -> Bool { utf8.elementsEqual(other.utf8) }
 }

@@ -2,26 +2,26 @@ import Basics
 package import JSON
 import RegistryStore
 
-/// The members of a JSON object, read as Go's encoding/json reads a struct: names without regard to case, the last of
-/// equal names counts, null leaves a field unset, unknown members are ignored, types must match exactly.
+/// The fields of a JSON object, decoded as Go's encoding/json decodes a struct: names are case-insensitive, the last
+/// duplicate wins, null leaves a field unset, unknown fields are ignored, and types must match exactly.
 package struct JSONMembers: Sendable {
     private struct Member: Sendable {
         let name: String
         let value: JSONValue
-        /// Where its text lies in the body; empty below the top level, where nobody asks.
+        /// The value's byte range in the body. Empty for nested fields, where it is not needed.
         let text: Range<Int>
     }
 
     private let members: [Member]
     private let body: [UInt8]
-    /// Prefix of member names in errors.
+    /// The prefix for field names in errors.
     private let path: String
     private let failure: APIError
     private let ignoresUnderscores: Bool
 
     /// - Parameters:
-    ///   - failure: the refusal for anything that does not decode; what and where is added as its detail.
-    ///   - ignoresUnderscores: whether `a_b` is another way to write `aB`.
+    ///   - failure: The error to throw if decoding fails. The location and reason become its detail.
+    ///   - ignoresUnderscores: Whether `a_b` also matches `aB`.
     package init(parsing body: [UInt8], failure: APIError, ignoresUnderscores: Bool = false) throws(APIError) {
         self.body = body
         self.failure = failure
@@ -35,8 +35,7 @@ package struct JSONMembers: Sendable {
         if let offset = UTF8Text.fault(in: body) { throw failure.with(detail: notUTF8(at: offset)) }
     }
 
-    /// JSON between systems is UTF-8 (RFC 8259 section 8.1): whoever writes another encoding is told which octet shows
-    /// it.
+    /// Returns the error detail that names the first invalid byte. JSON must be UTF-8 (RFC 8259 section 8.1).
     private func notUTF8(at offset: Int) -> String {
         let place = members.first { $0.text.contains(offset) }?.name ?? "body"
         let octet = HexText.upper([body[offset]])
@@ -89,7 +88,7 @@ package struct JSONMembers: Sendable {
         return strings
     }
 
-    /// A whole number written without fraction, exponent or sign of zero, as Go wants it for its integer types.
+    /// Returns an integer field. As in Go, fractions, exponents and `-0` are rejected.
     package func integer(_ name: String, in range: ClosedRange<Int64>) throws(APIError) -> Int64? {
         guard let value = value(name) else { return nil }
         let expected = "a whole number from \(range.lowerBound) to \(range.upperBound)"
@@ -99,7 +98,7 @@ package struct JSONMembers: Sendable {
         return number
     }
 
-    /// A number of any kind, as it was written.
+    /// Returns a numeric field as its source text.
     package func number(_ name: String) throws(APIError) -> String? {
         guard let value = value(name) else { return nil }
         guard case .number(let text) = value else { throw mismatch(name, value, expected: "a number") }
@@ -112,7 +111,7 @@ package struct JSONMembers: Sendable {
         return truth
     }
 
-    /// A text that no error repeats; nil for anything else.
+    /// Returns a string field, or nil for any other type. It never throws, so the value cannot leak into an error.
     package func secret(_ name: String) -> String? { value(name)?.stringValue }
 
     package func object(_ name: String) throws(APIError) -> JSONMembers? {
@@ -132,7 +131,7 @@ package struct JSONMembers: Sendable {
         return objects
     }
 
-    /// An object whose members have names that clients chose, and texts as values.
+    /// Returns the entries of a string-to-string map.
     package func texts(_ name: String) throws(APIError) -> [(name: String, text: String)]? {
         guard let value = value(name) else { return nil }
         guard case .object(let members) = value else { throw mismatch(name, value, expected: "an object") }
@@ -147,7 +146,7 @@ package struct JSONMembers: Sendable {
         return texts
     }
 
-    /// A duration in milliseconds, as Go's programs write them: a text like `1m30s`, or whole nanoseconds.
+    /// Returns a duration in milliseconds. As in Go, the field is a string like `1m30s` or an integer of nanoseconds.
     package func milliseconds(_ name: String) throws(APIError) -> Int64? {
         guard let value = value(name) else { return nil }
         switch value {
@@ -163,10 +162,10 @@ package struct JSONMembers: Sendable {
         throw mismatch(name, value, expected: "a duration like \"10s\", or nanoseconds")
     }
 
-    /// A member as it is, whatever it is.
+    /// Returns a field of any type.
     package func any(_ name: String) -> JSONValue? { value(name) }
 
-    /// The text of a member of the body as it was sent, `null` included, as Go keeps a `json.RawMessage`.
+    /// Returns the source bytes of a top-level field, including `null`, like Go's `json.RawMessage`.
     package func raw(_ name: String) -> [UInt8]? {
         members.last { JSONText.matches($0.name, field: name) }.map { Array(body[$0.text]) }
     }

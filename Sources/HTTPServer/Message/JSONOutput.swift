@@ -1,9 +1,9 @@
 package import JSON
 import RegistryStore
 
-/// Writes JSON objects and arrays front to back without building a tree: lists of instances can be long.
+/// A streaming JSON writer, which avoids building a tree for long lists of instances.
 ///
-/// The caller keeps members and values in order; commas are set here.
+/// The caller is responsible for the structure; commas are inserted automatically.
 package struct JSONOutput {
     private var writer = JSONWriter()
     /// Whether the next value or name needs a comma before it.
@@ -18,7 +18,7 @@ package struct JSONOutput {
     package mutating func beginArray() { open("[") }
     package mutating func endArray() { close("]") }
 
-    /// A member's name; its value must follow.
+    /// Writes a field name. The value must be written next.
     package mutating func name(_ name: String) {
         separate()
         writer.string(name)
@@ -46,7 +46,7 @@ package struct JSONOutput {
         writer.raw("null")
     }
 
-    /// A finite number; anything else is `null`, as JSON has no word for it.
+    /// Writes a number. NaN and infinity are written as `null`, because JSON cannot represent them.
     package mutating func number(_ value: Double) {
         separate()
         if let whole = Int64(exactly: value) {
@@ -56,8 +56,7 @@ package struct JSONOutput {
         }
     }
 
-    /// A value that is JSON already. Octets that are no UTF-8, which values of etcd's clients may have in their
-    /// strings, become U+FFFD, as they do in every text.
+    /// Writes already encoded JSON. Invalid UTF-8, which values from etcd clients may contain, is replaced with U+FFFD.
     package mutating func raw(_ value: [UInt8]) {
         separate()
         if UTF8Text.fault(in: value) == nil {
@@ -77,7 +76,7 @@ package struct JSONOutput {
         integer(value)
     }
 
-    /// An array of strings as a member.
+    /// Writes a field whose value is an array of strings.
     package mutating func member(_ name: String, _ values: some Sequence<String>) {
         self.name(name)
         beginArray()
@@ -113,7 +112,7 @@ extension HTTPAnswer {
         HTTPAnswer(status: status, headers: [.contentType: jsonType], body: .bytes(value.serialized()))
     }
 
-    /// A JSON object written by a closure.
+    /// Returns a response with a JSON object whose fields the closure writes.
     package static func json(
         _ status: HTTPStatus, _ members: (inout JSONOutput) -> Void
     ) -> HTTPAnswer {

@@ -1,4 +1,4 @@
-/// One number of a metric with its labels.
+/// One value of a metric, with its labels.
 package struct MetricSample: Sendable {
     /// Appended to the family's name: `_bucket`, `_sum`, `_count` of histograms, else empty.
     package let suffix: String
@@ -42,7 +42,7 @@ package struct MetricFamily: Sendable {
     }
 }
 
-/// Reads the figures of one part of the server; called per scrape, from any thread.
+/// Returns the metrics of one server component. Called for each scrape, from any thread.
 package typealias MetricProvider = @Sendable () -> [MetricFamily]
 
 /// Renders metrics as Prometheus text, exposition format 0.0.4.

@@ -1,4 +1,4 @@
-/// The method of a request, in the letters it was sent in.
+/// An HTTP request method. Case-sensitive.
 package struct RequestMethod: Hashable, Sendable, CustomStringConvertible {
     package let text: String
 

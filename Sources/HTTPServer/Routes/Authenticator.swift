@@ -1,27 +1,28 @@
 package import RegistryStore
 
-/// What an authenticator says to credentials.
+/// The result of authenticating a request.
 package enum AuthenticationVerdict: Sendable {
     /// The tenant the request acts for.
     case namespace(Namespace)
-    /// The operator token, which may act for any namespace (`NamespaceHeader`).
+    /// The operator token, which may act for any namespace (see `NamespaceHeader`).
     case `operator`
     /// Credentials are needed and none were given.
     case missing
-    /// They are not good; ends a chain.
+    /// The credentials are invalid. No further authenticator is tried.
     case refused
-    /// They are of another kind; the next authenticator of a chain may know them.
+    /// This authenticator does not handle this kind of credentials, so the next one is tried.
     case notRecognised
-    /// The issuer cannot be asked.
+    /// The credentials cannot be verified right now.
     case unavailable
 }
 
-/// Turns credentials into namespaces. One per mode of `--auth`; several make a chain.
+/// Maps credentials to a namespace. There is one implementation per `--auth` mode, and they can be chained.
 package protocol Authenticator: Sendable {
     func authenticate(_ credentials: Credentials) -> Answering<AuthenticationVerdict>
 }
 
-/// Mode `none`: everything belongs to the namespace `default`, and a foreign token is a mistake worth telling.
+/// Mode `none`: every request uses the namespace `default`. Any other token is not recognized, so that a misconfigured
+/// client gets an error.
 package struct OpenAuthenticator: Authenticator {
     package init() {}
 
@@ -33,7 +34,7 @@ package struct OpenAuthenticator: Authenticator {
     }
 }
 
-/// Mode `trusted`: the token is the name of the namespace. For servers whose clients a proxy has looked at.
+/// Mode `trusted`: the token is the namespace name. Intended for use behind an authenticating proxy.
 package struct TrustingAuthenticator: Authenticator {
     package init() {}
 
@@ -46,7 +47,7 @@ package struct TrustingAuthenticator: Authenticator {
     }
 }
 
-/// Several modes: the first that knows credentials of their kind decides.
+/// Tries several authenticators in order. The first that recognizes the credentials decides.
 package struct AuthenticatorChain: Authenticator {
     private let links: [any Authenticator]
 

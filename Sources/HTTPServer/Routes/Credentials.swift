@@ -1,7 +1,7 @@
 import Basics
 import RegistryStore
 
-/// What a request shows of who it is from.
+/// The credentials that a request presents.
 package enum Credentials: Hashable, Sendable {
     case none
     case malformed
@@ -25,7 +25,7 @@ package enum Credentials: Hashable, Sendable {
         return headers[.authorization].map { .token($0) } ?? .none
     }
 
-    /// `Authorization: Basic …` (RFC 7617): the user's name ends at the first colon.
+    /// `Authorization: Basic …` (RFC 7617). The user name ends at the first colon.
     package static func basic(in headers: HTTPFields) -> Credentials {
         guard let (scheme, text) = parts(of: headers) else { return .none }
         guard scheme.lowercased() == "basic", let octets = Base64Text.decode(text.utf8),

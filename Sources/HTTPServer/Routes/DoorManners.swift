@@ -1,15 +1,16 @@
-/// How a door speaks with its clients, whatever they ask: in the words of the program whose place it takes.
+/// The conventions of one API: where its clients put credentials, which content types it accepts, and how it encodes
+/// errors. Compatible APIs match the server that they emulate.
 package protocol DoorManners: Sendable {
-    /// What a request shows of who it is from, wherever these clients write it.
+    /// Extracts the credentials from a request's headers, path or query.
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials
 
-    /// Whether a body of this type is read.
+    /// Returns whether the API accepts a body with this content type.
     func takes(contentType: String?) -> Bool
 
     func error(for fault: RequestFault) -> APIError
 
     func answer(to error: APIError) -> HTTPAnswer
 
-    /// Adds what all answers carry.
+    /// Adds the headers and encoding that all of the API's responses share.
     func complete(_ answer: inout HTTPAnswer, to call: HTTPCall)
 }

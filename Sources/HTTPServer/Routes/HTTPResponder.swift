@@ -1,11 +1,12 @@
-/// Whom a listener asks: a door, or a `Router` with several.
+/// Handles a listener's requests: either a single API, or a `Router` over several.
 package protocol HTTPResponder: Sendable {
-    /// Decides by the head of a request; on the event loop of its connection, where nothing may be waited for.
+    /// Decides how to handle a request from its head. Called on the connection's event loop, so it must not block.
     func plan(_ head: HTTPCall) -> HTTPPlan
 
-    /// What is said to a request that the listener refuses, and that ends its connection; nil: nothing.
+    /// Returns the error response for a request that the listener rejects, or nil to send none. The connection is then
+    /// closed.
     ///
-    /// - Parameter call: nil when the request cannot be read, or is not there yet.
+    /// - Parameter call: Nil if the request could not be parsed or has not arrived.
     func answer(to fault: RequestFault, of call: HTTPCall?) -> HTTPAnswer?
 
     /// The credentials of a request, from wherever its API carries them. The default reads `Authorization`.
@@ -28,11 +29,11 @@ extension HTTPResponder {
     }
 }
 
-/// What the head of a request leads to.
+/// How to handle a request, decided from its head.
 package enum HTTPPlan: Sendable {
-    /// The answer is known; the body is not wanted.
+    /// Send this response; the body is not needed.
     case answer(HTTPAnswer)
-    /// The body is wanted, then this gives the answer; called on the event loop, too.
+    /// Read the body, then call this handler on the event loop.
     case read(@Sendable (HTTPCall) -> Answering<HTTPAnswer>)
 
     /// The same plan with a transformed response.

@@ -1,16 +1,16 @@
 package import RegistryStore
 
-/// Operations asked from within the server, by a door that shows what others answer. Who asks has been authenticated,
-/// and whether he may ask is for that door to know.
+/// Calls operations in-process, for an API that builds on other APIs' responses. The caller is responsible for
+/// authentication and authorization.
 package struct InnerCalls: Sendable {
     private let routes: RouteTable<Operation>
 
-    /// - Parameter routes: those that are asked. They know nothing of later ones.
+    /// - Parameter routes: The routes that can be called. The table is copied, so routes added later are not visible.
     package init(_ routes: RouteTable<Operation>) { self.routes = routes }
 
-    /// The answer as its operation gives it, without what a listener or manners add.
+    /// Returns the operation's response, without the headers that the dialect and the listener add.
     ///
-    /// - Parameter origin: that of the request which this is for, where the answer depends on it.
+    /// - Parameter origin: The connection of the outer request, for operations that depend on it.
     package func ask(
         _ method: RequestMethod, _ target: String, in namespace: Namespace, headers: HTTPFields = [:],
         body: [UInt8] = [], from origin: HTTPCall.Origin = HTTPCall.Origin()

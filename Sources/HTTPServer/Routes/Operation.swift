@@ -1,13 +1,13 @@
 package import RegistryStore
 
-/// A call that was routed and authenticated.
+/// A routed and authenticated request.
 package struct Invocation: Sendable {
-    /// What whoever asks may see beside what is in his namespace. Told to operations that are `alsoForOperators`.
+    /// What the caller may see besides its own namespace. Set only for operations marked `alsoForOperators`.
     package enum Sight: Sendable {
         case tenant
-        /// What concerns all tenants, too: members, sources, figures.
+        /// Also server-wide data: members, sources and statistics.
         case server
-        /// That, and what all tenants have. It comes with the operators' token, which is for no namespace.
+        /// Also the data of all tenants. Granted by the operator token, which belongs to no namespace.
         case all
     }
 
@@ -26,33 +26,33 @@ package struct Invocation: Sendable {
     }
 }
 
-/// What a route leads to.
+/// A route's handler and its access rules.
 ///
-/// A class, as each request hands its operation on several times.
+/// It is a class because each request passes it around several times.
 package final class Operation: Sendable {
     package enum Access: Sendable {
-        /// Nobody is asked who they are (`/`, `/uptime`, health, metrics).
+        /// No authentication is required, as for `/`, `/uptime` and the health checks.
         case open
-        /// The credentials decide the namespace; a body must be of a type that the door takes.
+        /// The credentials determine the namespace, and a body must have a content type that the API accepts.
         case tenant
     }
 
     package typealias Outcome = Result<HTTPAnswer, APIError>
 
-    /// Name in metrics and the log: Register, Renew, ListInstances, …
+    /// The name used in metrics and logs, such as `Register` or `ListInstances`.
     package let name: String
     package let access: Access
-    /// Whether it concerns all tenants, so that where there are several only operators may ask (`Operators`). Where
-    /// there is one, `access` counts.
+    /// Whether the operation affects all tenants, so that a multi-tenant server restricts it to `Operators`. On a
+    /// single-tenant server, `access` applies.
     package var isForOperators: Bool { traits.isForOperators }
-    /// Whether operators get in beside tenants (`Invocation.Sight`).
+    /// Whether operators may call it as well as tenants (see `Invocation.Sight`).
     var admitsOperators: Bool { traits.admitsOperators }
     /// Whether it is rejected with 503 until the node has loaded its initial state.
     package var needsState: Bool { access == .tenant && !traits.isOperational }
-    /// How its door speaks; nil: as the listener does.
+    /// The API's dialect, or nil to use the router's.
     let manners: (any DoorManners)?
     let answer: @Sendable (Invocation) -> Answering<Outcome>
-    /// Whether nobody needs its answers when the client has gone.
+    /// Whether the handler is cancelled when the client disconnects.
     var isUnlessGone: Bool { traits.isUnlessGone }
     private let traits: Traits
 
@@ -65,7 +65,7 @@ package final class Operation: Sendable {
         var isOperational = false
     }
 
-    /// - Parameter answer: called on the event loop of the connection, where nothing may be waited for.
+    /// - Parameter answer: The handler. It is called on the connection's event loop and must not block.
     package convenience init(
         _ name: String, access: Access, manners: (any DoorManners)? = nil,
         answer: @escaping @Sendable (Invocation) -> Answering<Outcome>
@@ -95,7 +95,7 @@ package final class Operation: Sendable {
     /// Whether only operators may make this request.
     func needsOperator(for call: HTTPCall) -> Bool { traits.isForOperators || traits.operatorCondition?(call) == true }
 
-    /// The same as one that concerns all tenants.
+    /// A copy of this operation that is restricted to operators.
     package var forOperators: Operation { with { $0.isForOperators = true } }
 
     /// Restricts some requests to operators. An operation that interprets the path itself must use this instead of a
@@ -104,13 +104,13 @@ package final class Operation: Sendable {
         with { $0.operatorCondition = condition }
     }
 
-    /// The same for tenants and operators, who see more of it.
+    /// A copy of this operation that also admits operators, with wider visibility.
     package var alsoForOperators: Operation { with { $0.admitsOperators = true } }
 
     /// Marks an operation that reports on or controls the node, so that it also runs while the initial state loads.
     package var operational: Operation { with { $0.isOperational = true } }
 
-    /// The same, ended when its client has gone: for what only reads and may take long.
+    /// A copy of this operation that is cancelled when the client disconnects. Use it for slow, read-only operations.
     package var unlessGone: Operation {
         let cancellable: @Sendable (Invocation) -> Answering<Outcome> = { [answer] invocation in
             switch answer(invocation) {
@@ -121,16 +121,17 @@ package final class Operation: Sendable {
         return with(answer: cancellable) { $0.isUnlessGone = true }
     }
 
-    /// The same but for calls that `other` answers, which is asked first and has nothing to wait for.
+    /// Returns a copy of this operation that first tries `other` and uses its response if there is one. `other` must
+    /// not block.
     package func unless(_ other: @escaping @Sendable (Invocation) -> HTTPAnswer?) -> Operation {
         Operation(name, access, traits, manners) { [answer] invocation in
             other(invocation).map { .now(.success($0)) } ?? answer(invocation)
         }
     }
 
-    /// One whose answers are made by a task.
+    /// Creates an operation with an asynchronous handler.
     ///
-    /// - Parameter atOnce: gives the answer when nothing has to be waited for, without a task; nil: `handle` has to.
+    /// - Parameter atOnce: A synchronous fast path that avoids starting a task. If it returns nil, `handle` runs.
     package convenience init(
         _ name: String, access: Access, manners: (any DoorManners)? = nil,
         atOnce: @escaping @Sendable (Invocation) throws(APIError) -> HTTPAnswer? = { _ in nil },

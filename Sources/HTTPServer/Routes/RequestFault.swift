@@ -1,12 +1,12 @@
-/// What keeps a request from its operation.
+/// The reason that a request is rejected before it reaches its operation.
 package enum RequestFault: Error {
-    // What the listener finds.
+    // Detected by the listener.
 
-    /// It is no HTTP, or cannot be taken for one request.
+    /// The request is not valid HTTP, or its framing is ambiguous.
     case malformed(expected: String)
-    /// So many Host fields, not one: proxies may disagree on whom it is for (RFC 9112 section 3.2).
+    /// The number of `Host` headers is not one, so proxies could disagree about the target (RFC 9112 section 3.2).
     case hosts(Int)
-    /// It expects something else than a 100.
+    /// `Expect` has a value other than `100-continue`.
     case expectation
     /// The body uses a transfer coding other than `chunked`.
     case unsupportedTransferCoding
@@ -18,10 +18,10 @@ package enum RequestFault: Error {
     case bodyTooLong(bound: Int)
     case bodyTooSlow
     case tooManyConnections
-    /// So many octets more, and bodies and answers in flight would pass their bound.
+    /// This many more bytes would exceed the memory budget for bodies and responses.
     case noMemory(octets: Int)
 
-    // What the routes find.
+    // Detected by routing.
 
     case noRoute
     case wrongMethod(allowed: [RequestMethod])
@@ -30,18 +30,17 @@ package enum RequestFault: Error {
     /// The operation needs the registry, and the node has not loaded its initial state.
     case notReady
 
-    // Who asks.
+    // Detected by authentication and authorization.
 
     case noCredentials
     case malformedCredentials
     case refusedCredentials
-    /// Whoever knows the tokens does not answer.
+    /// The credentials cannot be verified right now.
     case issuerAway
-    /// It concerns all tenants, and comes from somebody who is no operator. Without a token for them they have to be on
-    /// this machine.
+    /// The operation requires an operator. If the server has no operator token, only local clients are operators.
     case operatorsOnly(hasToken: Bool)
     /// The `X-Regdns-Namespace` header is invalid, or names a namespace that the client may not use.
     case namespaceRejected(APIError)
-    /// The tenant has made as many requests as it may for now.
+    /// The tenant has exceeded its rate limit.
     case quotaUsedUp(retryAfterSeconds: Int)
 }

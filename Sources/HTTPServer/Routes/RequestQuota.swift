@@ -1,23 +1,23 @@
 package import RegistryStore
 import Synchronization
 
-/// How many requests a tenant may make: a bucket for each, which fills up within a second.
+/// A per-tenant rate limiter. Each tenant has a token bucket that holds one second's worth of requests.
 ///
-/// A full bucket says no more than none. So when the table is full, those that are go first; where that gives no room,
-/// further tenants share one bucket until it does.
+/// A full bucket is equivalent to a new one, so full buckets are evicted when the table reaches its limit. If that
+/// frees no space, additional tenants share one overflow bucket.
 package final class RequestQuota: Sendable {
     package struct Counts: Hashable, Sendable {
-        /// Tenants with a bucket of their own.
+        /// The number of tenants with their own bucket.
         package var tenants = 0
         package var refused = 0
-        /// Requests of tenants who had to share one.
+        /// The number of requests charged to the overflow bucket.
         package var shared = 0
     }
 
     private struct Bucket {
-        /// Thousandths of requests.
+        /// The remaining tokens, in thousandths of a request.
         var left: Int
-        /// Monotonic milliseconds.
+        /// The time of the last refill, in monotonic milliseconds.
         var at: Int64
     }
 
@@ -28,16 +28,16 @@ package final class RequestQuota: Sendable {
         var counts = Counts()
     }
 
-    /// Requests; 0: any number.
+    /// Requests per second, or 0 for unlimited.
     private let limit: Atomic<Int>
     private let bound: Int
     private let now: @Sendable () -> Int64
     private let state: Mutex<State>
 
     /// - Parameters:
-    ///   - perSecond: requests, at most a million; 0 sets no bound.
-    ///   - bound: tenants with a bucket of their own.
-    ///   - now: monotonic milliseconds.
+    ///   - perSecond: Requests per second, up to a million. 0 means unlimited.
+    ///   - bound: The maximum number of tenants with their own bucket.
+    ///   - now: Returns monotonic milliseconds.
     package init(perSecond: Int, bound: Int = 10_000, now: @escaping @Sendable () -> Int64) {
         let limit = Self.limit(perSecond)
         self.limit = Atomic(limit)
@@ -50,10 +50,10 @@ package final class RequestQuota: Sendable {
 
     private var perSecond: Int { limit.load(ordering: .relaxed) }
 
-    /// Whether there is a bound.
+    /// Whether rate limiting is enabled.
     package var isOn: Bool { perSecond > 0 }
 
-    /// Another bound from now on, with full buckets.
+    /// Changes the rate and refills all buckets.
     package func use(perSecond: Int) {
         let limit = Self.limit(perSecond)
         state.withLock { state in
@@ -71,7 +71,7 @@ package final class RequestQuota: Sendable {
         }
     }
 
-    /// Takes a request out of a tenant's bucket; false when there is none left.
+    /// Takes one request from a tenant's bucket. Returns false if the bucket is empty.
     package func admits(_ namespace: Namespace) -> Bool {
         guard isOn else { return true }
         let now = now()
@@ -89,10 +89,10 @@ package final class RequestQuota: Sendable {
         }
     }
 
-    /// Nil when there is no room.
+    /// Returns a full bucket, or nil if the table has no room.
     private func newBucket(_ state: inout State, _ now: Int64) -> Bucket? {
         if state.buckets.count >= bound, now >= state.nextSweep {
-            // Those that would be full would be so again when asked.
+            // Evicting a full bucket loses nothing, because a new one starts full.
             state.buckets = state.buckets.filter { filled($0.value, now) < perSecond * 1_000 }
             state.nextSweep = now + 250
         }

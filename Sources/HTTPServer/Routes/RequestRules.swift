@@ -1,9 +1,9 @@
-/// What a router demands of requests beside their credentials. Without a rule nothing is looked at for it.
+/// The router's checks besides authentication. A rule that is not set is skipped.
 package struct RequestRules: Sendable {
-    /// Who may ask for what concerns all tenants; nil where there are none to tell apart.
+    /// Who counts as an operator. Nil on a single-tenant server.
     package var operators: Operators?
     package var proxies: TrustedProxies
-    /// Whether requests that say who they are from have to come by HTTPS.
+    /// Whether authenticated requests must use HTTPS.
     package var requiresHTTPS = false
     package var quota: RequestQuota?
     /// Operations that need the registry respond with 503 until this is complete.
@@ -14,7 +14,7 @@ package struct RequestRules: Sendable {
         self.proxies = proxies
     }
 
-    /// Where a request is sent that has to come by HTTPS and does not; nil when it may stay.
+    /// Returns a redirect if the request must use HTTPS but does not, or nil otherwise.
     func redirection(of call: HTTPCall, to operation: Operation) -> HTTPAnswer? {
         guard requiresHTTPS, operation.access == .tenant || operation.isForOperators && operators?.haveToken == true,
             !proxies.isSecure(call)
@@ -23,7 +23,7 @@ package struct RequestRules: Sendable {
         return HTTPAnswer(status: .movedPermanently, headers: [.location: place])
     }
 
-    /// What whoever asks may see beside what is in his namespace.
+    /// Returns what the caller may see besides its own namespace.
     func sight(of credentials: Credentials, _ call: HTTPCall) -> Invocation.Sight {
         guard let operators else { return .server }
         guard operators.refusal(of: credentials, call) == nil else { return .tenant }
@@ -31,30 +31,30 @@ package struct RequestRules: Sendable {
     }
 }
 
-/// Whose word is taken for how a client has reached them: proxies before this server that end TLS.
+/// The TLS-terminating proxies whose forwarded-protocol headers are trusted.
 package struct TrustedProxies: Sendable {
     private let includes: @Sendable (String) -> Bool
 
-    /// - Parameter includes: whether the peer of a connection, as text, is one.
+    /// - Parameter includes: Returns whether a peer address is a trusted proxy.
     package init(_ includes: @escaping @Sendable (String) -> Bool = PeerText.isLoopback) { self.includes = includes }
 
-    /// Whether a client came by HTTPS, to us or to a proxy that says so.
+    /// Returns whether the client used HTTPS, either directly or according to a trusted proxy.
     package func isSecure(_ call: HTTPCall) -> Bool {
         call.origin.isTLS || call.saysHTTPS && call.origin.peer.map(includes) ?? false
     }
 }
 
 extension HTTPCall {
-    /// Whether the client came by HTTPS, to us or, as the request says, to a proxy. Enough for links in the answer: who
-    /// says what is not so has them for himself.
+    /// Whether the connection uses TLS or a header claims that the client used HTTPS. The header is not verified, which
+    /// is safe for links in the response: a client that lies affects only itself.
     package var saysHTTPS: Bool {
         origin.isTLS || headers[.forwardedProto] == "https" || headers[.secureMark] == "https"
     }
 }
 
-/// Addresses of peers as text.
+/// Helpers for peer addresses in text form.
 package enum PeerText {
-    /// An IPv4 address in IPv6's form, as listeners for both have it, becomes what it is.
+    /// Converts an IPv4-mapped IPv6 address, as dual-stack listeners report it, to plain IPv4.
     package static func plain(_ peer: String) -> Substring {
         let mark = "::ffff:"
         return peer.hasPrefix(mark) && peer.contains(".") ? peer.dropFirst(mark.count) : peer[...]
@@ -62,32 +62,31 @@ package enum PeerText {
 
     package static func isLoopback(_ peer: String) -> Bool { peer == "::1" || plain(peer).hasPrefix("127.") }
 
-    /// Whether a request is from this machine. What a proxy here passes on comes from elsewhere.
+    /// Returns whether a request comes from this machine. Requests forwarded by a local proxy do not count.
     ///
-    /// - Parameter field: gives a field of the request by its name in lower case.
+    /// - Parameter field: Looks up a request header by its lowercase name.
     package static func isFromHere(_ peer: String?, field: (_ name: String) -> String?) -> Bool {
         let isForwarded = ["x-forwarded-for", "x-forwarded-proto", "forwarded", "via"].contains { field($0) != nil }
         return !isForwarded && (peer.map(isLoopback) ?? false)
     }
 }
 
-/// Who may ask for what concerns all tenants: who has the operators' token, or, as long as there is none, who asks from
-/// this machine.
+/// Decides who is an operator: anyone with the operator token or, if none is configured, any local client.
 package struct Operators: Sendable {
     private let owns: (@Sendable (String) -> Bool)?
 
-    /// - Parameter owns: whether a token is theirs; nil when they have none.
+    /// - Parameter owns: Returns whether a token is the operator token. Nil if none is configured.
     package init(owns: (@Sendable (_ token: String) -> Bool)?) { self.owns = owns }
 
     var haveToken: Bool { owns != nil }
 
-    /// Why a request is refused; nil when it is an operator's.
+    /// Returns why a request is rejected, or nil if it comes from an operator.
     func refusal(of credentials: Credentials, _ call: HTTPCall) -> RequestFault? {
         if let owns {
             switch credentials {
             case .none: return .noCredentials
             case .token(let token) where owns(token): return nil
-            // As etcd's tools name operators.
+            // etcd tools authenticate as the user `root`.
             case .password("root", let token) where owns(token): return nil
             default: return .operatorsOnly(hasToken: true)
             }

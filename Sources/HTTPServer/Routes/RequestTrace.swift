@@ -2,9 +2,9 @@ import Basics
 import NIOCore
 import Synchronization
 
-/// Where a request stands in a trace (W3C Trace Context), and what it waited for.
+/// A request's span in a distributed trace (W3C Trace Context), and the waits recorded within it.
 package final class RequestTrace: Sendable {
-    /// Something that a request waited for.
+    /// A period during which the request waited for something.
     package struct Wait: Sendable {
         package let name: String
         /// Nanoseconds since 1970-01-01 UTC.
@@ -13,19 +13,19 @@ package final class RequestTrace: Sendable {
         package let error: String?
     }
 
-    /// That of the request which this task answers; nil where traces are off.
+    /// The trace of the request that the current task is handling, or nil if tracing is off.
     @TaskLocal package static var current: RequestTrace?
 
-    /// What a request waits for more often is not told.
+    /// The maximum number of waits per request. Further ones are dropped.
     private static let waitsMax = 16
 
     package let trace: UInt128
-    /// This request within it, and what asked for it.
+    /// The ID of this request's span. `parent` is the ID of the caller's span.
     package let span: UInt64
     package let parent: UInt64?
-    /// What other systems keep there, handed on as it came.
+    /// The `tracestate` header, passed on unchanged.
     package let state: String?
-    /// Whether it is exported. The log has the ids in any case.
+    /// Whether the span is exported. Log lines carry the IDs either way.
     package let isSampled: Bool
     private let waited = Mutex<[Wait]>([])
 
@@ -39,7 +39,7 @@ package final class RequestTrace: Sendable {
 
     package var traceText: String { Self.text(trace) }
 
-    /// An id as hexadecimal digits.
+    /// Formats an ID as zero-padded hexadecimal.
     package static func text(_ id: some FixedWidthInteger) -> String {
         let digits = String(id, radix: 16)
         return String(repeating: "0", count: max(0, id.bitWidth / 4 - digits.utf8.count)) + digits
@@ -56,13 +56,13 @@ extension RequestTrace.Wait {
     }
 }
 
-/// What the field `traceparent` says (W3C Trace Context §3.2).
+/// A parsed `traceparent` header (W3C Trace Context §3.2).
 package struct TraceParent: Equatable, Sendable {
     package let trace: UInt128
     package let span: UInt64
     package let isSampled: Bool
 
-    /// Nil for what has another form; then the request begins a trace.
+    /// Returns nil if the header is malformed. The request then starts a new trace.
     package init?(_ text: String) {
         let parts = text.utf8.split(separator: UInt8(ascii: "-"), omittingEmptySubsequences: false)
         guard parts.count >= 4, [2, 32, 16, 2] == parts.prefix(4).map(\.count),
@@ -75,7 +75,7 @@ package struct TraceParent: Equatable, Sendable {
         isSampled = flags & 1 == 1
     }
 
-    /// Of lower-case digits alone.
+    /// Parses lowercase hexadecimal digits.
     private static func number<Number: FixedWidthInteger>(_ digits: Substring.UTF8View) -> Number? {
         var number: Number = 0
         for digit in digits {
@@ -86,34 +86,34 @@ package struct TraceParent: Equatable, Sendable {
     }
 }
 
-/// An answered request, for its trace.
+/// A completed request, as reported to the tracer.
 package struct TracedRequest: Sendable {
     package let trace: RequestTrace
     package let operation: String
     package let method: String
     package let client: String?
-    /// Nil when it was refused before that was known.
+    /// Nil if the request was rejected before authentication.
     package let namespace: String?
     package let status: Int
-    /// What was wrong; nil when nothing was, or nothing more is known than the status.
+    /// The error detail, if the response has one.
     package let error: String?
     package let duration: Duration
 }
 
-/// Takes part in traces.
+/// Creates and exports a span for each request.
 package protocol RequestTracer: Sendable {
-    /// A request has come.
+    /// Starts the span for a request.
     func begin(_ head: HTTPCall) -> RequestTrace
-    /// It has its answer. Waits for nothing.
+    /// Ends the span of a sampled request. Must not block.
     func end(_ request: TracedRequest)
 }
 
-/// When a request came, and its trace, if traces are on.
+/// A request's start time, and its trace if tracing is on.
 struct RequestStart: Sendable {
     let time = NIODeadline.now()
     let trace: RequestTrace?
 
-    /// Runs a part of the request so that what it logs and waits for is known to be the trace's.
+    /// Runs `body` with the trace as a task-local value, so that its log lines and waits are attributed to the trace.
     func inside<Result>(_ body: () -> Result) -> Result {
         guard let trace else { return body() }
         return RequestTrace.$current.withValue(trace, operation: body)

@@ -3,22 +3,22 @@ package struct PathParameters: Sendable {
     private let values: [String]
     package init(_ values: [String] = []) { self.values = values }
 
-    /// The n-th parameter; empty when the pattern has fewer, which no route of ours asks for.
+    /// The parameter at an index, or an empty string if the pattern has fewer.
     package subscript(_ index: Int) -> String { index >= 0 && index < values.count ? values[index] : "" }
 }
 
-/// Finds what a path and method mean: a tree of path segments.
+/// Maps a method and path to a target, using a trie of path segments.
 ///
-/// A pattern has literal segments and `{name}`, which stands for one that is not empty; `{name...}` at its end stands
-/// for all that follows. Where several patterns fit, the literal segment wins over the parameter, and that over the
-/// rest. A trailing slash is another path.
+/// In a pattern, `{name}` matches one non-empty segment and a final `{name...}` matches the rest of the path. Literals
+/// take precedence over `{name}`, and `{name}` over `{name...}`. A trailing slash is significant.
 package struct RouteTable<Target: Sendable>: Sendable {
     package enum Match: Sendable {
         case found(Target, PathParameters)
-        /// The path exists, the method does not; what it does take, for the Allow field, and one of its targets.
+        /// The path exists but not for this method. Carries the methods for the `Allow` header and one of the path's
+        /// targets.
         case methodNotAllowed(allowed: [RequestMethod], other: Target)
         case notFound
-        /// A parameter of an existing path does not decode.
+        /// A path parameter cannot be percent-decoded.
         case malformed
     }
 
@@ -26,19 +26,19 @@ package struct RouteTable<Target: Sendable>: Sendable {
         var literals: [(segment: [UInt8], node: Int)] = []
         var parameter: Int?
         var rest: Int?
-        /// Without a method: for all that have no target of their own.
+        /// A nil method matches every method that has no target of its own.
         var targets: [(method: RequestMethod?, target: Target)] = []
     }
 
     private static var slash: UInt8 { UInt8(ascii: "/") }
 
     private var nodes = [Node()]
-    /// What was added, in that order.
+    /// All routes, in the order they were added.
     package private(set) var routes: [(method: RequestMethod?, pattern: String, target: Target)] = []
 
     package init() {}
 
-    /// Adds a method of a path such as `/api/v1/instances/{id}`; nil stands for every method.
+    /// Adds a route for a pattern such as `/api/v1/instances/{id}`. A nil method matches every method.
     package mutating func add(_ method: RequestMethod?, _ pattern: String, _ target: Target) {
         var node = 0
         for segment in pattern.split(separator: "/", omittingEmptySubsequences: false).dropFirst() {
@@ -65,14 +65,14 @@ package struct RouteTable<Target: Sendable>: Sendable {
         return next
     }
 
-    /// Matches a path as it was sent.
+    /// Matches a percent-encoded path.
     package func match(_ method: RequestMethod, path: Substring) -> Match { match(method, path.utf8Span.span) }
 
     /// Matches the path of a request.
     func match(_ call: HTTPCall) -> Match {
         let target = call.target
         let octets = target.utf8Span.span
-        // Whole URLs are rare.
+        // The slow path, for the rare target that is a full URL.
         guard octets.count > 0, octets[0] == Self.slash else { return match(call.method, path: call.path) }
         var end = 1
         while end < octets.count, octets[end] != UInt8(ascii: "?") { end &+= 1 }
@@ -98,7 +98,7 @@ package struct RouteTable<Target: Sendable>: Sendable {
         return .methodNotAllowed(allowed: nodes[node].targets.compactMap(\.method), other: other)
     }
 
-    /// Nil for what does not decode.
+    /// Percent-decodes a parameter, or returns nil if it is invalid.
     private static func value(_ octets: Span<UInt8>) -> String? {
         do {
             let text = String(copying: try UTF8Span(validating: octets))
@@ -111,29 +111,29 @@ package struct RouteTable<Target: Sendable>: Sendable {
         }
     }
 
-    /// Where the parameters stand that were found so far; without memory of its own, which each request would ask for.
+    /// The ranges of the parameters matched so far, stored inline to avoid an allocation per request.
     private struct Parts {
         var places = InlineArray<8, Range<Int>>(repeating: 0..<0)
         var count = 0
 
-        /// What a pattern has beyond eight parameters stays empty.
+        /// Parameters beyond the eighth are dropped.
         mutating func add(_ part: Range<Int>) {
             if count < places.count { places[count] = part }
             count = Swift.min(count + 1, places.count)
         }
     }
 
-    /// The node that a path leads to.
+    /// Returns the node that matches the rest of a path.
     ///
     /// - Parameters:
-    ///   - start: where the slash stands before the next segment.
-    ///   - parts: gets the places of the parameters.
+    ///   - start: The index of the slash before the next segment.
+    ///   - parts: Collects the ranges of the parameters.
     private func find(_ path: Span<UInt8>, _ start: Int, below node: Int, _ parts: inout Parts) -> Int? {
         guard start < path.count else { return nodes[node].targets.isEmpty ? nil : node }
         guard path[start] == Self.slash else { return nil }
         var end = start + 1
         while end < path.count, path[end] != Self.slash { end += 1 }
-        // By their places, since most are not the one, and each would be held while it is looked at.
+        // Iterate by index to avoid retaining each literal, since most do not match.
         for place in nodes[node].literals.indices
         where nodes[node].literals[place].segment.count == end - start - 1
             && Self.has(path, start + 1, nodes[node].literals[place].segment)

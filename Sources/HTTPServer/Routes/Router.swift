@@ -2,10 +2,10 @@ package import Logging
 import NIOCore
 import RegistryStore
 
-/// Leads every request of a listener to its operation. Order of decisions: path, method, HTTPS, content type,
-/// credentials, quota, and only then the body.
+/// Routes each request to its operation. It checks the path, method, HTTPS, content type, credentials and quota in that
+/// order, before the body is read.
 ///
-/// A class, so that what goes on with a request later holds one reference and not all that a router knows.
+/// It is a class so that deferred handlers capture one reference instead of all its properties.
 package final class Router: HTTPResponder {
     private let routes: RouteTable<Operation>
     private let manners: any DoorManners
@@ -17,8 +17,8 @@ package final class Router: HTTPResponder {
     private let logger: Logger
 
     /// - Parameters:
-    ///   - manners: what is said where no operation is found, and by those that have none of their own.
-    ///   - tracer: nil: there are no traces.
+    ///   - manners: The dialect for unmatched requests and for operations without their own.
+    ///   - tracer: Nil disables tracing.
     package init(
         routes: RouteTable<Operation>, manners: any DoorManners, authenticator: any Authenticator,
         rules: RequestRules = RequestRules(), counters: HTTPCounters, warnings: WarningLimiter,
@@ -48,7 +48,7 @@ package final class Router: HTTPResponder {
         case .found(let operation, let parameters):
             return plan(operation, parameters, head, start)
         case .methodNotAllowed(let allowed, let other):
-            // In the manners of the door that has the path.
+            // Use the dialect of the API that owns the path.
             let fault = RequestFault.wrongMethod(allowed: allowed)
             return .answer(refusal(fault, of: head, "MethodNotAllowed", start, other.manners))
         case .malformed:
@@ -95,7 +95,7 @@ package final class Router: HTTPResponder {
             case .failure(let refusal): return .answer(self.refusal(refusal.fault, of: head, operation, start))
             }
         case .later(let wait), .whileThere(let wait), .unlessGone(let wait):
-            // The body comes meanwhile: it is short, and the issuer may be far.
+            // Read the body in the meantime: it is small, and verification may be slow.
             return .read { [self] call in
                 let answer: @Sendable () async -> HTTPAnswer = { [self] in
                     switch namespace(await wait(), call) {
@@ -172,7 +172,7 @@ package final class Router: HTTPResponder {
         }
     }
 
-    // MARK: What every answer carries
+    // MARK: Finishing responses
 
     private func finish(
         _ outcome: Operation.Outcome, _ call: HTTPCall, _ operation: Operation, _ start: RequestStart,
@@ -199,7 +199,7 @@ package final class Router: HTTPResponder {
         finish(.failure((operation.manners ?? manners).error(for: fault)), call, operation, start)
     }
 
-    /// The same for requests that have found no operation.
+    /// Returns the error response for a request that matched no operation.
     private func refusal(
         _ fault: RequestFault, of call: HTTPCall, _ name: String, _ start: RequestStart,
         _ own: (any DoorManners)? = nil
@@ -231,7 +231,8 @@ package final class Router: HTTPResponder {
         return refusal(fault, of: call ?? HTTPCall(method: .get, target: "/"), "Refused", RequestStart(trace: nil))
     }
 
-    /// Counts the answer and writes the access line: debug only, and never the query, which may hold a token.
+    /// Records metrics, the trace and a debug-level access log line. The query is never logged, because it may contain
+    /// a token.
     private func note(
         _ operation: String, _ answer: HTTPAnswer, _ call: HTTPCall, _ start: RequestStart,
         _ namespace: Namespace? = nil
@@ -259,8 +260,8 @@ package final class Router: HTTPResponder {
 }
 
 extension FieldName {
-    /// The id of a request, for those who look for it in the log.
+    /// The request's ID, for finding it in the log.
     package static let requestID = FieldName("Request_id")
-    /// What exactly was wrong with a request, for those who log heads.
+    /// The specific reason for an error, for clients that log only headers.
     package static let errorDetail = FieldName("Error-Detail")
 }

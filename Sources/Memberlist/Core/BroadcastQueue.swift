@@ -1,4 +1,4 @@
-/// Messages that wait to be gossiped: those sent least often first, of these the longest, of these the newest.
+/// A priority queue of messages to gossip, ordered by fewest transmissions, then longest, then newest.
 struct BroadcastQueue: Sendable {
     private struct Key: Hashable, Comparable {
         var transmits: Int
@@ -19,12 +19,12 @@ struct BroadcastQueue: Sendable {
     }
 
     private let maxBytes: Int
-    /// In the order of their keys.
+    /// Sorted by key.
     private var items: [Item] = []
     private var keys: [NodeName: Key] = [:]
     private var nextID: UInt64 = 0
     private(set) var bytes = 0
-    /// Messages that went because of the bound.
+    /// The number of messages dropped because of `maxBytes`.
     private(set) var dropped = 0
 
     init(maxBytes: Int) { self.maxBytes = maxBytes }
@@ -34,7 +34,7 @@ struct BroadcastQueue: Sendable {
 
     func contains(_ name: NodeName) -> Bool { keys[name] != nil }
 
-    /// Queues a message. One about the same name, which is older, goes.
+    /// Queues a message, replacing any queued message about the same node.
     mutating func insert(_ message: [UInt8], about name: NodeName?) {
         if let name, let key = keys[name] { remove(at: place(of: key)) }
         guard message.count <= maxBytes else {
@@ -49,15 +49,15 @@ struct BroadcastQueue: Sendable {
         }
     }
 
-    /// Messages for one packet, which count as sent once.
+    /// Returns the messages for one packet and counts one transmission for each.
     ///
     /// - Parameters:
-    ///   - room: how many octets there are; what is not used is left in it.
-    ///   - overhead: what each message costs beside its octets.
-    ///   - limit: how often a message is sent; then it goes.
-    ///   - count: the most messages.
+    ///   - room: The bytes available. On return, the bytes that remain.
+    ///   - overhead: The framing bytes per message.
+    ///   - limit: The number of transmissions after which a message leaves the queue.
+    ///   - count: The maximum number of messages.
     mutating func take(room: inout Int, overhead: Int, limit: Int, count: Int) -> [[UInt8]] {
-        // No message is shorter than its type and an empty map.
+        // The shortest message is a type byte and an empty map.
         let least = overhead + 2
         var taken: [Int] = []
         for (place, item) in items.enumerated() {
@@ -94,7 +94,7 @@ struct BroadcastQueue: Sendable {
         if let name = item.name { keys[name] = nil }
     }
 
-    /// The first place whose key is not less.
+    /// Returns the index of the first item whose key is not less than `key`.
     private func place(of key: Key) -> Int {
         var low = 0
         var high = items.count

@@ -1,24 +1,26 @@
-/// Whom to call when members are missing: the addresses given for joining, and the peers known last. memberlist alone
-/// forgets dead nodes and never heals a long split.
+/// The addresses to dial when members are missing: the seeds and the most recently known peers. Plain memberlist
+/// forgets dead nodes, so it never recovers from a long network partition.
 struct CandidateList: Sendable {
     struct Peer: Hashable, Sendable {
         let name: NodeName
         var address: GossipAddress
-        /// When it was last seen to come or to fail.
+        /// When the peer last joined or failed.
         var heard: Milliseconds
     }
 
-    /// How long a peer is called that never answers.
+    /// How long an unresponsive peer remains a candidate.
     static let keep: Milliseconds = 24 * 3_600_000
 
     private let limits: CoreLimits
     private(set) var seeds: [GossipAddress] = []
-    /// The one heard of last stands last.
+    /// Ordered from least to most recently seen.
     private(set) var peers: [Peer] = []
 
     init(limits: CoreLimits) { self.limits = limits }
 
-    /// - Returns: false when there was no room.
+    /// Adds a seed address.
+    ///
+    /// - Returns: False if the seed limit is reached.
     mutating func addSeed(_ address: GossipAddress) -> Bool {
         guard !seeds.contains(address) else { return true }
         guard seeds.count < limits.seeds else { return false }
@@ -26,19 +28,19 @@ struct CandidateList: Sendable {
         return true
     }
 
-    /// A peer that came, or that failed.
+    /// Records a peer that joined or failed.
     mutating func note(_ name: NodeName, at address: GossipAddress, now: Milliseconds) {
         peers.removeAll { $0.name == name }
         peers.append(Peer(name: name, address: address, heard: now))
         if peers.count > limits.candidates { peers.removeFirst(peers.count - limits.candidates) }
     }
 
-    /// A peer that left on its own accord.
+    /// Removes a peer that left gracefully.
     mutating func forget(_ name: NodeName) { peers.removeAll { $0.name == name } }
 
     mutating func forgetOld(now: Milliseconds) { peers.removeAll { now - $0.heard > Self.keep } }
 
-    /// Addresses of candidates that are not there, each once.
+    /// Returns the distinct candidate addresses that no live member has.
     func missing(in table: MemberTable, own: GossipAddress) -> [GossipAddress] {
         let present = Set(table.members.filter { !$0.state.isGone }.map(\.address))
         var addresses: [GossipAddress] = []
@@ -50,7 +52,7 @@ struct CandidateList: Sendable {
     }
 }
 
-/// The greatest number of peers of the last hour, to five minutes.
+/// Tracks the highest peer count of the last hour, in five-minute buckets.
 struct PeerPeak: Sendable {
     private static let bucket: Milliseconds = 300_000
     private static let buckets = 12
@@ -66,7 +68,7 @@ struct PeerPeak: Sendable {
         peaks.removeAll { now - $0.start > Self.bucket * Milliseconds(Self.buckets) }
     }
 
-    /// One peer went on purpose; nobody waits for it.
+    /// Lowers the peak by one, because a peer that left gracefully is not expected back.
     mutating func leave() {
         for place in peaks.indices where peaks[place].count > 0 { peaks[place].count -= 1 }
     }

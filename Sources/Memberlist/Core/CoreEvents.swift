@@ -1,127 +1,128 @@
-/// What happens to a core.
+/// An input to `MembershipCore`.
 package enum CoreEvent: Hashable, Sendable {
-    /// The first event: this node is alive.
+    /// Starts the node. Must be the first event.
     case start
-    /// The time of the last `CoreEffect.wake` has come.
+    /// The time requested by the last `CoreEffect.wake` has been reached.
     case timer
     case packet([Message], from: GossipAddress)
-    /// Another node dialled and sent this.
+    /// A message on an inbound stream.
     case streamRequest(StreamMessage, stream: UInt64, from: GossipAddress)
-    /// The answer to `dialPing`: whether an ack with the ping's number came in time.
+    /// The result of `dialPing`: whether an ack with the ping's sequence number arrived in time.
     case pingAnswer(dial: UInt64, isAcked: Bool)
-    /// The answer to `dialPushPull`; nil when none came in time.
+    /// The result of `dialPushPull`. The state is nil if none arrived in time.
     case pushPullAnswer(dial: UInt64, state: PushPull?)
-    /// Dial these addresses and be a member of their cluster; they stay candidates.
+    /// Joins the cluster at these addresses and remembers them as seeds.
     case join([GossipAddress])
-    /// Exchange whole views with these addresses once, and report it as a `join`.
+    /// Like `join`, but does not remember the addresses.
     case exchange([GossipAddress])
-    /// Tell everybody, and report `leaveDone`.
+    /// Leaves the cluster gracefully, then reports `leaveDone`.
     case leave
-    /// Be a member no more without telling anybody: another node has this one's name, and would be taken for the one
-    /// that goes.
+    /// Stops being a member without sending a leave message. Used when another node has the same name, because peers
+    /// would apply the leave to that node.
     case withdraw
-    /// After `leaveDone` or `withdraw`: be a member again, with this metadata. Nobody is called before the next `join`.
+    /// Becomes a member again, with this metadata, after `leaveDone` or `withdraw`. Dials no peer until the next
+    /// `join`.
     case comeBack(meta: [UInt8])
-    /// Give up a dead member: it counts as left, and is not called any more.
+    /// Marks a dead member as left, so that it is no longer dialled.
     case forceLeave(NodeName)
     case updateMeta([UInt8])
-    /// Gossip the application's bytes to everybody. They must fit a packet.
+    /// Gossips an application message to all members. It must fit in one packet.
     case broadcast([UInt8])
-    /// Send the application's bytes to one member, once.
+    /// Sends an application message to one member, without retries.
     case send([UInt8], to: NodeName)
-    /// What push/pulls carry for the application.
+    /// Sets the application state that push/pulls carry.
     case setUserState([UInt8])
-    /// What acks carry for the application; nothing in serf's dialect.
+    /// Sets the application payload that acks carry. Ignored in the serf dialect.
     case setAckPayload([UInt8]?)
-    /// Label or keys changed: what they add to a packet.
+    /// Updates the bytes that the label and encryption add to a packet.
     case setPacketOverhead(Int)
 }
 
-/// What a core wants done.
+/// An action that `MembershipCore` asks its driver to perform.
 package enum CoreEffect: Hashable, Sendable {
     case send(OutgoingPacket)
-    /// Dial, send the ping, wait for an ack with its number; then `pingAnswer`, at `deadline` at the latest.
+    /// Opens a stream, sends the ping and waits for the matching ack. The driver reports `pingAnswer` by `deadline`.
     case dialPing(dial: UInt64, to: GossipAddress, ping: Ping, deadline: Milliseconds)
-    /// Dial, send the state, wait for one; then `pushPullAnswer`, at `deadline` at the latest.
+    /// Opens a stream, sends the state and waits for the peer's. The driver reports `pushPullAnswer` by `deadline`.
     case dialPushPull(dial: UInt64, to: GossipAddress, state: PushPull, deadline: Milliseconds)
-    /// Write the message on the stream, and close it.
+    /// Writes the message to the stream, then closes the stream.
     case answer(stream: UInt64, StreamMessage)
     case close(stream: UInt64)
     case notify(CoreNotice)
-    /// Bring a `timer` event at this time; replaces the wish before.
+    /// Schedules a `timer` event for this time, replacing the previous one.
     case wake(at: Milliseconds)
 }
 
-/// Messages for one packet.
+/// The messages of one outgoing packet.
 package struct OutgoingPacket: Hashable, Sendable {
     package let address: GossipAddress
-    /// The member that it goes to, if it is known.
+    /// The destination member, if known.
     package let node: NodeName?
-    /// Encoded, with their types; at least one.
+    /// One or more encoded messages, each starting with its type byte.
     package let messages: [[UInt8]]
-    /// Whether a checksum goes in front: the receiver's record says that it understands one.
+    /// Whether to prefix a checksum. True if the receiver's protocol version supports it.
     package let hasChecksum: Bool
-    /// Octets that the application may still use, two of them for each message beside its own.
+    /// The bytes still available to the application. Each message needs two bytes of framing.
     package let room: Int
 }
 
-/// What the application is told.
+/// A notification for the application.
 package enum CoreNotice: Hashable, Sendable {
     case joined(Member)
-    /// Metadata or address changed.
+    /// The member's metadata or address changed.
     case updated(Member)
     case left(Member)
     case failed(Member)
     case suspected(NodeName, by: NodeName)
-    /// Another address claims the name of a member, or of this node; it is not taken.
+    /// Another address claimed the name of a member or of this node. The claim was rejected.
     case conflict(Member, other: GossipAddress)
-    /// This node was accused and objected.
+    /// This node refuted a suspect or dead message about itself.
     case refuted(incarnation: UInt32)
-    /// An accusation of this node names an incarnation that is out of reach; it is not followed.
+    /// An accusation against this node had an implausibly high incarnation, which was not adopted.
     case incarnationRefused(UInt32)
     case userMessage([UInt8], from: GossipAddress)
-    /// A peer's part of a push/pull. `isJoin`: it, or we, joined by it.
+    /// The application state from a peer's push/pull. `isJoin` is true if the exchange was part of a join.
     case userState([UInt8], isJoin: Bool)
     case ackPayload([UInt8], from: NodeName)
-    /// The end of one dial of a `join`.
+    /// One dial of a `join` has finished.
     case joinAnswered(GossipAddress, isMerged: Bool)
-    /// A peer's view was refused: a member speaks what another one does not understand.
+    /// A peer's state was rejected because the members' protocol versions are incompatible.
     case mergeRefused(VersionClash)
-    /// A member answered by stream alone: packets to it, or from it, are lost.
+    /// A member acked only over a stream, so UDP packets to or from it are being lost.
     case answersByStreamOnly(NodeName)
     case leaveDone
 }
 
-/// Who speaks what not everybody understands.
+/// A member whose protocol version is not supported by all other members.
 package struct VersionClash: Hashable, Sendable {
     package let name: NodeName
     package let versions: ProtocolVersions
-    /// What everybody understands; empty when least is above greatest.
+    /// The version range that all members support. It is empty if the minimum exceeds the maximum.
     package let protocolMin: UInt8
     package let protocolMax: UInt8
     package let delegateMin: UInt8
     package let delegateMax: UInt8
 }
 
-/// What a core counts, from its start on.
+/// Counters of a `MembershipCore` since it started.
 package struct CoreCounters: Hashable, Sendable {
     package var probes = 0
     package var failedProbes = 0
     package var suspicions = 0
     package var deaths = 0
-    /// Deaths that the node itself objected to later.
+    /// Members declared dead that later refuted it.
     package var falseDeaths = 0
     package var refutations = 0
     package var conflicts = 0
     package var pushPulls = 0
     package var failedPushPulls = 0
-    /// Views asked for because an ack told of another one.
+    /// Push/pulls started because an ack's digest showed a different member list.
     package var viewRepairs = 0
     package var refusedMerges = 0
     package var packetsSent = 0
-    /// Times that the process stood still for longer than a probe may take.
+    /// Process stalls longer than the probe timeout.
     package var pauses = 0
-    // What was dropped, and why.
+    // Dropped input, by reason.
     package var invalidMembers = 0
     package var membersBeyondLimit = 0
     package var relaysBeyondLimit = 0

@@ -1,66 +1,68 @@
-/// Which application the cluster's other members have.
+/// The application protocol that the other members run on top of memberlist.
 package enum Dialect: Hashable, Sendable {
-    /// Memberlist alone.
+    /// Plain memberlist.
     case plain
-    /// serf's agents: leave intents, acks without payload, user state of serf's form, its messages passed on.
+    /// Compatible with serf agents: sends leave intents, acks without a payload and user state in serf's format, and
+    /// relays serf messages.
     case serf
 
     package var versions: ProtocolVersions { self == .plain ? .plain : .serf }
 }
 
-/// How much a core remembers. At each bound the new thing is dropped and counted, unless said otherwise.
+/// Memory limits of a `MembershipCore`. At a limit, the new item is dropped and counted unless noted otherwise.
 package struct CoreLimits: Hashable, Sendable {
     package var members = 4_096
-    /// Known peers that may be called again; the one that was heard of longest ago goes.
+    /// Known peers to redial. The least recently seen is evicted.
     package var candidates = 64
-    /// Addresses to join at.
+    /// Seed addresses.
     package var seeds = 64
-    /// memberlist's own messages that wait to be gossiped; those sent most often go.
+    /// Bytes of queued memberlist messages. The most often transmitted are evicted.
     package var broadcastBytes = 4_194_304
-    /// The application's messages that wait to be gossiped; those sent most often go.
+    /// Bytes of queued application messages. The most often transmitted are evicted.
     package var userBroadcastBytes = 8_388_608
-    /// Pings made for others.
+    /// Concurrent indirect pings on behalf of other nodes.
     package var relays = 1_024
-    /// Push/pulls dialled at a time.
+    /// Concurrent outbound push/pulls.
     package var dials = 64
-    /// Pings by stream at a time. One probe runs at a time; more are left over from those before.
+    /// Concurrent pings over streams. Only one probe runs at a time, but streams of earlier probes may still be open.
     package static let pingDials = 8
-    /// Hashes of serf's messages that were passed on; the oldest goes.
+    /// Hashes of relayed serf messages. The oldest is evicted.
     package var seenMessages = 8_192
 
     package init() {}
 }
 
-/// What a core is told once.
+/// The configuration of a `MembershipCore`.
 package struct CoreSettings: Hashable, Sendable {
     /// memberlist's limit for metadata.
     package static let maxMetaOctets = 512
 
     package let name: NodeName
-    /// Where others reach this node.
+    /// The address advertised to other nodes.
     package let address: GossipAddress
     package var meta: [UInt8]
     package var dialect: Dialect
     package var timing: GossipTiming
-    /// The first incarnation; greater than every one used before by this name, if that is known.
+    /// The initial incarnation. It should exceed any that this name has used before.
     package var incarnation: UInt32 = 1
-    /// After this time a dead node's name may come back at another address; 0: not before it is forgotten.
+    /// How long after its death a node's name may be reused at another address. With 0, the node must be forgotten
+    /// first.
     package var reclaimAfter: Milliseconds = 0
-    /// The most octets of a packet.
+    /// The maximum packet size in bytes.
     package var packetBytes = 1_400
-    /// What label and seal add to a packet (`GossipSecurity.packetOverhead`).
+    /// The bytes that the label and encryption add to a packet (`GossipSecurity.packetOverhead`).
     package var packetOverhead = 0
-    /// Whether a probe that fails by packets is tried by stream.
+    /// Whether a failed UDP probe falls back to a stream.
     package var probesByStream = true
-    /// What the driver's clock lacks to milliseconds since 1970. Nodes whose clocks agree then share out whom they
-    /// probe; nil: in random order, as memberlist.
+    /// The offset from the driver's clock to Unix time in milliseconds. If set, nodes with synchronised clocks spread
+    /// their probes evenly over the members. If nil, targets are probed in random order, as in memberlist.
     package var unixOffset: Milliseconds?
-    /// Whether acks carry a digest of the view, by which nodes of our kind find what gossip missed; not in serf's
-    /// dialect.
+    /// Whether acks carry a digest of the member list, which lets regdns nodes detect missed gossip. Ignored in the
+    /// serf dialect.
     package var sharesView = true
-    /// How long a leave waits until it was gossiped.
+    /// How long a leave waits for its message to be gossiped.
     package var leaveTimeout: Milliseconds = 5_000
-    /// Networks whose addresses members may have; empty: all.
+    /// The networks that member addresses must belong to. An empty list allows all.
     package var admitted: [AddressBlock] = []
     package var limits = CoreLimits()
 
@@ -80,12 +82,12 @@ package struct CoreSettings: Hashable, Sendable {
     }
 }
 
-/// A network: addresses that begin alike.
+/// An IP network in CIDR form.
 package struct AddressBlock: Hashable, Sendable {
     private let ip: [UInt8]
     private let bits: Int
 
-    /// - Returns: nil for anything but 4 or 16 octets, or more bits than they have.
+    /// Returns nil unless `ip` has 4 or 16 bytes and the prefix length `bits` fits in it.
     package init?(ip: [UInt8], bits: Int) {
         guard [4, 16].contains(ip.count), (0...ip.count * 8).contains(bits) else { return nil }
         self.ip = ip

@@ -1,8 +1,8 @@
 import Glibc
 
-/// What memberlist computes from the number of nodes, digit for digit as it does.
+/// memberlist's cluster-size formulas, reproduced with identical rounding.
 package enum GossipFormulas {
-    /// How often one message is sent.
+    /// Returns how many times a message is transmitted.
     package static func transmitLimit(multiplier: Int, nodes: Int) -> Int {
         // The least d with 10^d > nodes, which is ceil(log10(nodes + 1)).
         var digits = 0
@@ -14,13 +14,14 @@ package enum GossipFormulas {
         return multiplier * digits
     }
 
-    /// The shortest suspicion.
+    /// Returns the minimum suspicion timeout.
     package static func suspicionMin(_ timing: GossipTiming, nodes: Int) -> Milliseconds {
         let scale = max(1, log10(max(1, Double(nodes))))
         return Milliseconds(timing.suspicionMultiplier) * Milliseconds(scale * 1_000) * timing.probeInterval / 1_000
     }
 
-    /// How long a suspicion lasts from its start, after `confirmations` independent ones of `wanted`.
+    /// Returns the suspicion timeout, measured from its start, after `confirmations` of `wanted` independent
+    /// confirmations.
     package static func suspicion(
         min shortest: Milliseconds, max longest: Milliseconds, confirmations: Int, wanted: Int
     ) -> Milliseconds {
@@ -30,7 +31,7 @@ package enum GossipFormulas {
         return max(shortest, Milliseconds((1_000 * seconds).rounded(.down)))
     }
 
-    /// The period of push/pulls, which grows beyond 32 nodes.
+    /// Returns the push/pull interval, which grows above 32 nodes.
     package static func pushPullInterval(_ base: Milliseconds, nodes: Int) -> Milliseconds {
         guard nodes > 32 else { return base }
         return base * (Milliseconds((log2(Double(nodes)) - 5).rounded(.up)) + 1)

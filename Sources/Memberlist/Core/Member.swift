@@ -1,4 +1,4 @@
-/// A node as this one knows it.
+/// A cluster member as seen by this node.
 package struct Member: Hashable, Sendable {
     package let name: NodeName
     package internal(set) var address: GossipAddress
@@ -8,20 +8,20 @@ package struct Member: Hashable, Sendable {
     package internal(set) var state: NodeState
     /// When the state last changed.
     package internal(set) var since: Milliseconds
-    /// Runs while the state is suspect.
+    /// Set while the state is `suspect`.
     var suspicion: Suspicion?
-    /// serf's time of the word that it leaves; its end is a leave then, not a failure.
+    /// The Lamport time of the member's serf leave intent. If set, its death counts as a leave instead of a failure.
     var leaveTime: UInt64?
 }
 
-/// The time an accused node has to object, which shrinks with each independent accuser.
+/// The time that a suspect has to refute, which shrinks with each independent confirmation (Lifeguard).
 struct Suspicion: Hashable, Sendable {
     var start: Milliseconds
     let shortest: Milliseconds
     let longest: Milliseconds
-    /// How many confirmations make it as short as it gets.
+    /// The number of confirmations at which the timeout reaches its minimum.
     let wanted: Int
-    /// The first accuser, and those who confirmed.
+    /// The first accuser, followed by the nodes that confirmed.
     private(set) var accusers: [NodeName]
 
     init(by accuser: NodeName, start: Milliseconds, shortest: Milliseconds, longest: Milliseconds, wanted: Int) {
@@ -38,7 +38,9 @@ struct Suspicion: Hashable, Sendable {
                 min: shortest, max: longest, confirmations: accusers.count - 1, wanted: wanted)
     }
 
-    /// - Returns: whether this accuser was new and still wanted; then the others should hear of it.
+    /// Records a confirmation.
+    ///
+    /// - Returns: Whether it was new and still needed, in which case it should be gossiped.
     mutating func confirm(_ accuser: NodeName) -> Bool {
         guard accusers.count - 1 < wanted, !accusers.contains(accuser) else { return false }
         accusers.append(accuser)

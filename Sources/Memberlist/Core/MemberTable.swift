@@ -1,4 +1,4 @@
-/// All known nodes, this one included, in the order in which they are probed.
+/// All known members, including this node, in probe order.
 struct MemberTable: Sendable {
     private(set) var members: [Member] = []
     private var places: [NodeName: Int] = [:]
@@ -7,13 +7,13 @@ struct MemberTable: Sendable {
 
     subscript(name: NodeName) -> Member? { places[name].map { members[$0] } }
 
-    /// Changes a member; nothing happens to one that is not there.
+    /// Modifies a member, if it exists.
     mutating func update(_ name: NodeName, _ change: (inout Member) -> Void) {
         guard let place = places[name] else { return }
         change(&members[place])
     }
 
-    /// Puts a new member at a random place.
+    /// Inserts a new member at a random index.
     mutating func insert(_ member: Member, _ random: inout some RandomNumberGenerator) {
         guard places[member.name] == nil else { return }
         members.append(member)
@@ -25,9 +25,9 @@ struct MemberTable: Sendable {
         places[members[members.count - 1].name] = members.count - 1
     }
 
-    /// Drops what `isForgotten`, and shuffles the rest.
+    /// Removes the members that match `isForgotten` and shuffles the rest.
     ///
-    /// - Returns: those dropped.
+    /// - Returns: The removed members.
     mutating func renew(
         _ random: inout some RandomNumberGenerator, isForgotten: (Member) -> Bool
     ) -> [Member] {
@@ -39,7 +39,7 @@ struct MemberTable: Sendable {
         return dropped
     }
 
-    /// Up to `count` different members at random.
+    /// Returns up to `count` distinct random members.
     func pick(
         _ count: Int, _ random: inout some RandomNumberGenerator, where isWanted: (Member) -> Bool
     ) -> [Member] {

@@ -1,21 +1,21 @@
-// What is told to others, and how it is put into packets.
+// Broadcasts, packet assembly and leaving.
 
 extension MembershipCore {
-    /// What the application's messages cost beside their octets: a length, and the type in front.
+    /// The framing bytes of an application message: a length and a type byte.
     static let userOverhead = 3
 
-    /// Queues a message of memberlist's own for everybody.
+    /// Queues a memberlist message for broadcast.
     mutating func gossip(_ message: Message, about node: NodeName) {
         broadcasts.insert(message.encoded, about: node)
     }
 
-    /// Queues the application's bytes for everybody.
+    /// Queues an application message for broadcast.
     mutating func broadcast(user bytes: [UInt8]) {
         guard fits(user: bytes) else { return }
         userBroadcasts.insert(Message.user(bytes).encoded, about: nil)
     }
 
-    /// Whether a packet has room for it; what has none would wait for ever.
+    /// Returns whether the message fits in a packet. A larger one would stay queued forever.
     private mutating func fits(user bytes: [UInt8]) -> Bool {
         let room = settings.packetBytes - packetOverhead - Checksum.overhead - Compound.overhead
         guard bytes.count <= room - Self.userOverhead else {
@@ -25,7 +25,7 @@ extension MembershipCore {
         return true
     }
 
-    /// Sends to a few random nodes, also to those dead for a short time: they may be alive and able to object.
+    /// Gossips to a few random nodes, including recently dead ones, which may be alive and able to refute.
     mutating func gossipTick() {
         guard !broadcasts.isEmpty || !userBroadcasts.isEmpty else { return }
         let (own, now, gossipToDead) = (name, now, timing.gossipToDead)
@@ -41,18 +41,18 @@ extension MembershipCore {
         }
     }
 
-    /// Sends the application's bytes to one member at once.
+    /// Sends an application message to one member immediately.
     mutating func send(user bytes: [UInt8], to name: NodeName) {
         guard let member = table[name], !isOwn(name), fits(user: bytes) else { return }
         send([Message.user(bytes).encoded], to: member, piggybacks: true)
     }
 
-    /// One message to an address, filled up with gossip. memberlist puts no checksum on these.
+    /// Sends a message to an address with piggybacked gossip. memberlist adds no checksum to such packets.
     mutating func send(_ message: Message, to address: GossipAddress) {
         pack([message.encoded], to: address, node: nil, hasChecksum: false, piggybacks: true)
     }
 
-    /// Messages to a member, with a checksum if it understands one.
+    /// Sends messages to a member, with a checksum if it supports one.
     mutating func send(_ messages: [[UInt8]], to member: Member, piggybacks: Bool) {
         pack(
             messages, to: member.address, node: member.name, hasChecksum: member.versions.protocolMax >= 5,
@@ -108,8 +108,8 @@ extension MembershipCore {
         userBroadcasts.removeAll()
     }
 
-    /// Begins anew, with an incarnation above the one that left. What this node knew of the others is as old as its
-    /// leave: told to anybody it would bring back members that are gone. Who joins again hears of them.
+    /// Becomes a member again with a higher incarnation. The old member list is discarded, because gossiping it would
+    /// resurrect members that have since gone. The next join provides a current one.
     mutating func comeBack(meta new: [UInt8]) {
         guard phase == .left else { return }
         guard new.count <= CoreSettings.maxMetaOctets else {
@@ -121,7 +121,7 @@ extension MembershipCore {
         meta = new
         returnToTable()
         startTimers()
-        // Those who are named by the `join` first; should they not answer, nobody else is called behind its back.
+        // Delay automatic rejoining, so that only the addresses of the following `join` are dialled at first.
         timers.rejoin = now + Self.rejoinSlowly
         if settings.dialect == .serf { broadcastJoinIntent() }
     }
@@ -138,7 +138,8 @@ extension MembershipCore {
         userBroadcasts.removeAll()
     }
 
-    /// Only serf has a message by which the others give a member up, too; said again, it reaches those who missed it.
+    /// Marks a dead member as left. Only serf has a message to propagate this; repeating the call reaches nodes that
+    /// missed it.
     mutating func forceLeave(_ name: NodeName) {
         guard !isOwn(name), table[name]?.state.isGone == true else { return }
         giveUp(name)
@@ -150,7 +151,7 @@ extension MembershipCore {
         bury(Accusation(incarnation: incarnation, node: name, from: name))
     }
 
-    /// Goes on with a leave whose message went out as often as it should, or whose time is over.
+    /// Advances a leave once its message has been fully transmitted or its timeout has passed.
     mutating func continueLeave() {
         switch phase {
         case .announcingLeave(let until) where until <= now: sayLeave()

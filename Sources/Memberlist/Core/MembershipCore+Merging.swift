@@ -1,8 +1,8 @@
-// What is believed when: the merge rules of alive, suspect and dead.
+// The merge rules for alive, suspect and dead messages.
 
 extension MembershipCore {
-    /// The farthest that one accusation moves the own incarnation. A forged one near 2^32 would else leave no room to
-    /// object ever again.
+    /// The most that one accusation can raise this node's incarnation. Otherwise a forged value near 2^32 would make
+    /// further refutations impossible.
     static let incarnationStep: UInt32 = 1 << 24
 
     // MARK: Alive
@@ -80,7 +80,7 @@ extension MembershipCore {
         }
     }
 
-    /// Whether a name may come back at another address.
+    /// Returns whether the member's name may be reused at another address.
     private func isReclaimable(_ member: Member) -> Bool {
         member.state == .left
             || member.state == .dead && settings.reclaimAfter > 0 && now - member.since > settings.reclaimAfter
@@ -114,7 +114,7 @@ extension MembershipCore {
         let suspicion = Suspicion(
             by: accusation.from, start: now, shortest: shortest,
             longest: shortest * Milliseconds(timing.suspicionMaxMultiplier),
-            // Nobody waits for more confirmations than there are others to give them.
+            // Require no confirmations if the cluster is too small to provide them.
             wanted: table.count - 2 < wanted ? 0 : wanted)
         table.update(known.name) { member in
             member.incarnation = accusation.incarnation
@@ -127,7 +127,7 @@ extension MembershipCore {
         notify(.suspected(known.name, by: accusation.from))
     }
 
-    /// Declares those dead whose time to object is over.
+    /// Declares suspects dead once their suspicion has timed out.
     mutating func expireSuspicions() {
         for name in suspects {
             guard let member = table[name], let suspicion = member.suspicion, suspicion.deadline <= now else {
@@ -173,7 +173,7 @@ extension MembershipCore {
         }
     }
 
-    /// Takes a dead member for one that left.
+    /// Changes a dead member's state to left.
     mutating func giveUp(_ name: NodeName) {
         guard table[name]?.state == .dead else { return }
         table.update(name) { $0.state = .left }
@@ -182,7 +182,7 @@ extension MembershipCore {
         if let member = table[name] { notify(.left(member)) }
     }
 
-    /// Whether this node has told others that it goes. From then on it objects to nothing.
+    /// Whether this node has announced its leave. From then on it refutes nothing.
     var hasBegunToLeave: Bool {
         switch phase {
         case .leaving, .left: true
@@ -190,9 +190,9 @@ extension MembershipCore {
         }
     }
 
-    // MARK: Objecting
+    // MARK: Refuting
 
-    /// Takes an incarnation that beats the accusation's, and says so.
+    /// Raises the incarnation above the accusation's and gossips an alive message.
     private mutating func refute(_ accused: UInt32) {
         var next = incarnation.addingClamped(1)
         if accused >= next {
@@ -217,7 +217,7 @@ extension MembershipCore {
         beAlive(incarnation: incarnation.addingClamped(1))
     }
 
-    /// Alive after a leave, above the incarnation that everybody knows as left.
+    /// Marks this node alive again after a leave, with a higher incarnation than the one that left.
     mutating func returnToTable() {
         let now = now
         table.update(name) { member in

@@ -1,12 +1,12 @@
-// One node at a time is probed: directly, then through others and by stream.
+// Failure detection. One node is probed at a time: directly, then indirectly and over a stream.
 
-/// The probe that is under way.
+/// The probe in progress.
 struct Probe: Sendable {
     let sequence: UInt32
     let node: NodeName
-    /// When others are asked.
+    /// When to send indirect pings.
     let indirectAt: Milliseconds
-    /// When the verdict falls.
+    /// When the probe fails if no ack has arrived.
     var deadline: Milliseconds
     var hasAskedOthers = false
     var expectedNacks = 0
@@ -15,12 +15,12 @@ struct Probe: Sendable {
     var isAckedByStream = false
 }
 
-/// A ping made for another node.
+/// An indirect ping sent on behalf of another node.
 struct Relay: Sendable {
     let sequence: UInt32
     let askerSequence: UInt32
     let asker: GossipAddress
-    /// Whether the asker is still to be told that there was no answer.
+    /// Whether the requester still expects a nack if no ack arrives.
     var owesNack: Bool
     let nackAt: Milliseconds
     let deadline: Milliseconds
@@ -38,7 +38,7 @@ extension MembershipCore {
         return sequence
     }
 
-    // MARK: Asking
+    // MARK: Sending probes
 
     mutating func startProbe() {
         guard let member = nextToProbe() else { return }
@@ -48,7 +48,7 @@ extension MembershipCore {
             deadline: now + timing.probeInterval * Milliseconds(health + 1))
         counters.probes += 1
         if member.state == .suspect {
-            // Together with the accusation, so that it can object at once.
+            // Include the suspect message, so that the target can refute it immediately.
             let accusation = Accusation(incarnation: member.incarnation, node: member.name, from: name)
             send([ping.encoded, Message.suspect(accusation).encoded], to: member, piggybacks: false)
         } else {
@@ -58,11 +58,12 @@ extension MembershipCore {
 
     private mutating func nextToProbe() -> Member? {
         guard let unixOffset = settings.unixOffset else { return nextOfList() }
-        // The timer has been set to the next turn already; it keeps its place within turns, however late it fires.
+        // The timer already points to the next round. It keeps its phase however late it fires, so derive the round
+        // from it.
         let turn = max(timers.probe &- timing.probeInterval &+ unixOffset, 0) / max(timing.probeInterval, 1)
         defer { lastTurn = turn }
-        // A probe that failed took some turns. Those whose turns they were must not wait for the next round: such a
-        // node could miss the same ones again and again.
+        // A failed probe spans several rounds. Use the list after skipped rounds, or this node could miss the same
+        // targets in every cycle.
         if let last = lastTurn, turn != last + 1 { return nextOfList() }
         if turn % Milliseconds(table.count) == 0 {
             probePlace = 0
@@ -71,7 +72,8 @@ extension MembershipCore {
         return next(ofTurn: turn)
     }
 
-    /// Walks the list once and shuffles it then, as memberlist. Those dead for long are forgotten at that time.
+    /// Returns the next target in list order. As in memberlist, each pass ends by forgetting long-dead members and
+    /// shuffling.
     private mutating func nextOfList() -> Member? {
         for _ in 0...table.count {
             if probePlace >= table.count {
@@ -86,12 +88,14 @@ extension MembershipCore {
         return nil
     }
 
-    /// All nodes stand on one ring. In each turn of the common clock a node probes the one that stands so many places
-    /// further as turns have passed: in every turn everybody is probed once, and in as many turns as there are others
-    /// everybody by everybody. Random lists leave a node alone for a turn with probability 1/e, and for five turns now
-    /// and then. Where views or clocks differ, some are probed twice in a turn and some not at all, as with lists.
+    /// Returns the probe target for a round of the shared clock.
+    ///
+    /// The members form a ring, and each node probes the member at an offset that advances every round. So every member
+    /// is probed once per round, and by every peer once per cycle. Random order leaves a member unprobed in a round
+    /// with probability 1/e, and occasionally for five rounds. If member lists or clocks differ, some members are
+    /// probed twice in a round and others not at all, as with random order.
     private func next(ofTurn turn: Milliseconds) -> Member? {
-        // By hash, for neighbours in name are often neighbours in death.
+        // Order by hash, because nodes with similar names often fail together.
         var ring: [(hash: UInt64, member: Member)] = []
         for member in table.members where !member.state.isGone { ring.append((member.name.octets.mixedHash, member)) }
         ring.sort { $0.hash == $1.hash ? $0.member.name < $1.member.name : $0.hash < $1.hash }
@@ -107,7 +111,7 @@ extension MembershipCore {
         }
     }
 
-    /// Asks others to ping, and pings by stream.
+    /// Sends the indirect pings and the fallback ping over a stream.
     mutating func askOthers() {
         guard var running = probe, !running.hasAskedOthers else { return }
         running.hasAskedOthers = true
@@ -135,7 +139,7 @@ extension MembershipCore {
         }
     }
 
-    /// The verdict of a probe whose time is over.
+    /// Evaluates a probe whose deadline has passed.
     mutating func endProbe() {
         guard let ended = probe else { return }
         probe = nil
@@ -145,13 +149,13 @@ extension MembershipCore {
             return
         }
         counters.failedProbes += 1
-        // Missing nacks tell that it is rather this node that does not hear well.
+        // Missing nacks suggest that the problem is this node's own connectivity.
         changeHealth(by: ended.expectedNacks > 0 ? max(0, ended.expectedNacks - ended.nacks) : 1)
         guard let member = table[ended.node] else { return }
         suspect(Accusation(incarnation: member.incarnation, node: member.name, from: name))
     }
 
-    // MARK: Hearing
+    // MARK: Receiving acks
 
     mutating func take(_ ack: Ack) {
         if let running = probe, running.sequence == ack.sequence {
@@ -175,7 +179,7 @@ extension MembershipCore {
         probe?.isAckedByStream = true
     }
 
-    // MARK: Answering
+    // MARK: Responding
 
     private func isForThisNode(_ ping: Ping) -> Bool { ping.node.octets.isEmpty || isOwn(ping.node) }
 
@@ -207,9 +211,9 @@ extension MembershipCore {
         send(.ping(Ping(sequence: relay.sequence, node: ping.node, source: source)), to: target)
     }
 
-    /// Tells the askers that there was no answer, and forgets whom nobody waits for. memberlist does both at the
-    /// deadline; with LAN timers that is when the asker's probe ends, so that every nack is late, and the asker doubts
-    /// itself and probes slowly just when somebody died.
+    /// Sends the nacks that are due and removes expired relays. memberlist does both at the deadline, which with LAN
+    /// timers is when the requester's probe ends. Every nack is then late, so the requester lowers its own health and
+    /// probes slowly just when a node has died.
     mutating func expireRelays() {
         for place in relays.indices where relays[place].owesNack && relays[place].nackAt <= now {
             relays[place].owesNack = false

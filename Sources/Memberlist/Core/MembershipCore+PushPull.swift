@@ -1,6 +1,6 @@
-// Whole views by stream: joining, repair, and finding lost peers again.
+// Full state exchange over streams: joining, anti-entropy and reconnecting to lost peers.
 
-/// A stream that this node dialled.
+/// An outbound stream.
 struct Dial: Sendable {
     enum Purpose: Hashable {
         case ping
@@ -13,33 +13,33 @@ struct Dial: Sendable {
 
     let id: UInt64
     let purpose: Purpose
-    /// When an answer cannot come any more.
+    /// When the stream times out.
     let deadline: Milliseconds
 }
 
-/// Push/pulls in quick succession after a join: gossip alone leaves gaps in a cluster that has just formed, and the
-/// usual repair comes only after half a minute.
+/// A burst of push/pulls after a join. Gossip alone leaves gaps in a newly formed cluster, and the periodic push/pull
+/// takes 30 s to come.
 struct QuickPulls: Sendable {
-    /// Members asked at once after a join.
+    /// The number of members contacted immediately after a join.
     static let atOnce = 2
     static let interval: Milliseconds = 2_000
-    /// This many in a row that bring nothing new end it.
+    /// The burst ends after this many consecutive push/pulls without new information.
     static let quietEnough = 2
 
-    /// When the next one is due; nil when there is none.
+    /// When the next push/pull is due, or nil if no burst is running.
     var next: Milliseconds?
     var quiet = 0
 }
 
 extension MembershipCore {
-    /// How long an answer of the driver may be late before it counts as none.
+    /// How long after its deadline a dial is treated as failed if the driver has reported no result.
     private static let dialGrace: Milliseconds = 1_000
 
     // MARK: Dialling
 
-    /// The number of a new dial; nil at the bound.
+    /// Registers a dial and returns its ID, or nil at the limit.
     mutating func dial(_ purpose: Dial.Purpose, until deadline: Milliseconds) -> UInt64? {
-        // Probes have their own share, so that many joins do not make this node deaf.
+        // Pings have a separate limit, so that many joins cannot starve failure detection.
         let limit = purpose == .ping ? CoreLimits.pingDials : settings.limits.dials
         guard dials.count(where: { ($0.purpose == .ping) == (purpose == .ping) }) < limit else {
             counters.dialsBeyondLimit += 1
@@ -50,7 +50,7 @@ extension MembershipCore {
         return lastDial
     }
 
-    /// Takes a dial off the list; nil for one that is not on it.
+    /// Removes and returns a dial, or returns nil if it is unknown.
     mutating func endDial(_ id: UInt64) -> Dial? {
         dials.firstIndex { $0.id == id }.map { dials.remove(at: $0) }
     }
@@ -86,7 +86,7 @@ extension MembershipCore {
             userState: settings.dialect == .serf ? serf.encodedState(carrying: userState) : userState)
     }
 
-    /// Alive members other than this one, at random.
+    /// Returns random live peers.
     private mutating func randomPeers(_ count: Int, besides address: GossipAddress? = nil) -> [Member] {
         let own = name
         return table.pick(count, &dice) { $0.state == .alive && $0.name != own && $0.address != address }
@@ -129,7 +129,7 @@ extension MembershipCore {
 
     // MARK: Rejoining
 
-    /// Calls one candidate that is not there.
+    /// Dials one missing candidate.
     mutating func rejoinTick() {
         candidates.forgetOld(now: now)
         peak.note(peerCount, now: now)
@@ -138,10 +138,10 @@ extension MembershipCore {
         pushPull(with: address, .rejoin, isJoin: true)
     }
 
-    /// Whether somebody is missing who was there within the last hour.
+    /// Whether this node is alone or has fewer peers than at its peak in the last hour.
     var isShortOfPeers: Bool { peerCount == 0 || peerCount < peak.count }
 
-    // MARK: Answers
+    // MARK: Responses
 
     mutating func pushPullAnswered(_ id: UInt64, _ state: PushPull?) {
         guard let dial = endDial(id), dial.purpose != .ping else { return }
@@ -162,12 +162,12 @@ extension MembershipCore {
         }
     }
 
-    /// Another node's stream.
+    /// Handles a message on an inbound stream.
     mutating func receive(_ message: StreamMessage, stream: UInt64, from sender: GossipAddress) {
         switch message {
         case .ping(let ping): answer(ping, stream: stream)
         case .pushPull(let state):
-            // The own view as it was before: an answer does not mean acceptance.
+            // Respond with the state before the merge. A response does not imply that the peer's state was accepted.
             effects.append(.answer(stream: stream, .pushPull(ownState(isJoin: state.join))))
             _ = merge(state)
         case .user(let bytes):
@@ -179,7 +179,9 @@ extension MembershipCore {
 
     // MARK: Merging
 
-    /// - Returns: false when the view was refused.
+    /// Merges a peer's state.
+    ///
+    /// - Returns: False if the state was rejected.
     private mutating func merge(_ view: PushPull) -> Bool {
         if let clash = versionClash(with: view.nodes) {
             counters.refusedMerges += 1
@@ -204,7 +206,7 @@ extension MembershipCore {
                     incarnation: node.incarnation, node: node.name, address: node.address, port: node.port,
                     meta: node.meta, versions: node.versions))
         case .left: bury(Accusation(incarnation: node.incarnation, node: node.name, from: node.name))
-        // Somebody else's verdict is a suspicion here: the accused may still object.
+        // Treat a peer's dead state as a suspicion, so that the member can still refute it.
         case .dead, .suspect:
             noteClaim(node)
             suspect(Accusation(incarnation: node.incarnation, node: node.name, from: name))
@@ -212,8 +214,8 @@ extension MembershipCore {
         }
     }
 
-    /// Others know this node's name at another address: what is left of a former life, or somebody else who is slow.
-    /// One that is alive there is told by its alive message.
+    /// Reports a conflict if a peer lists this node's name as dead or suspect at another address. That is either a
+    /// previous run of this node or another, slow node. Conflicts with live nodes are detected from alive messages.
     private mutating func noteClaim(_ node: PushPullNode) {
         guard isOwn(node.name), !hasBegunToLeave, let own = table[name],
             let other = GossipAddress(ip: node.address ?? [], port: node.port), other != own.address
@@ -222,7 +224,7 @@ extension MembershipCore {
         notify(.conflict(own, other: other))
     }
 
-    /// The first member, here or there, that speaks what not all alive members understand.
+    /// Returns the first local or remote live member whose protocol version is not supported by all live members.
     private func versionClash(with nodes: [PushPullNode]) -> VersionClash? {
         let remote = nodes.compactMap { node in
             node.state == .alive ? node.versions.map { (node.name, $0) } : nil

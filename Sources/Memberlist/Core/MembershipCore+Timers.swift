@@ -1,6 +1,6 @@
-// When things are due. One wish for a wake-up stands for all timers.
+// Timers. A single wake-up effect serves all of them.
 
-/// The periodic ones.
+/// The next due times of the periodic timers.
 struct Timers: Sendable {
     var probe: Milliseconds = 0
     var gossip: Milliseconds = 0
@@ -9,11 +9,11 @@ struct Timers: Sendable {
 }
 
 extension MembershipCore {
-    /// Between calls to lost peers, while some are missing and otherwise.
+    /// The interval between dials to lost peers while some are missing, and otherwise.
     static let rejoinQuickly: Milliseconds = 5_000
     static let rejoinSlowly: Milliseconds = 30_000
 
-    /// Each timer begins at a random place of its period, so that nodes started together do not act together.
+    /// Starts each timer at a random phase, so that nodes started together do not act in lockstep.
     mutating func startTimers() {
         timers.probe = now + offset(timing.probeInterval)
         timers.gossip = now + offset(timing.gossipInterval)
@@ -29,12 +29,12 @@ extension MembershipCore {
         GossipFormulas.pushPullInterval(timing.pushPullInterval, nodes: table.count)
     }
 
-    /// Calls lost peers soon, now that one more is lost.
+    /// Brings the next rejoin attempt forward after a peer has failed.
     mutating func hurryRejoin() { timers.rejoin = min(timers.rejoin, now + Self.rejoinQuickly) }
 
     // MARK: Running
 
-    /// Does all that is due, always in this order.
+    /// Runs everything that is due, in a fixed order.
     mutating func runTimers() {
         expireSuspicions()
         expireRelays()
@@ -46,7 +46,7 @@ extension MembershipCore {
         continueLeave()
     }
 
-    /// What a node that leaves does not do any more.
+    /// Runs the timers that stop once the node is leaving.
     private mutating func runOwnTimers() {
         if probe == nil, isDue(&timers.probe, timing.probeInterval) { startProbe() }
         if isDue(&timers.repair, repairInterval) { repairTick() }
@@ -57,7 +57,7 @@ extension MembershipCore {
         }
     }
 
-    /// Whether a period is over; then the next one begins. Periods that were missed do not follow.
+    /// Returns whether the timer is due and, if so, advances it. Missed periods are skipped.
     private func isDue(_ timer: inout Milliseconds, _ period: Milliseconds) -> Bool {
         guard timer <= now else { return false }
         timer = timer + period > now ? timer + period : now + period
@@ -88,7 +88,8 @@ extension MembershipCore {
 
     // MARK: Pauses
 
-    /// A process that stood still has heard nobody: what it wanted to judge in that time is judged later.
+    /// Detects a process stall, during which no messages were received. Extends the suspicions by its length and
+    /// abandons the current probe.
     mutating func forgivePause() {
         guard let planned = plannedWake else { return }
         let late = now - planned

@@ -1,24 +1,24 @@
 import Basics
 
-// Gossip misses somebody now and then (e^-8 of all deliveries), and the usual repair comes after half a minute. Nodes
-// of our kind therefore put a digest of their view into their acks: whoever sees another one than its own asks for the
-// view.
+// Gossip misses about e^-8 of all deliveries, and the periodic push/pull takes 30 s to repair that. So regdns nodes put
+// a digest of their member list in acks, and a node that sees a different digest starts a push/pull.
 
-/// When a view that differs is asked for.
+/// Rate-limits the push/pulls that a digest mismatch triggers.
 struct ViewRepair: Sendable {
-    /// In front of the digest in an ack: no payload of serf begins so.
+    /// The prefix of the digest in an ack. No serf payload starts with it.
     static let mark: [UInt8] = [0xd0, 0x01]
     static let digestOctets = 8
-    /// As long as a view changes, gossip is still on its way.
+    /// How long the member list must be stable first. While it changes, gossip is still in flight.
     static let settleTime: Milliseconds = 1_000
     static let shortestWait: Milliseconds = 2_000
-    /// Views can differ for long, as in a split that is not whole; asking is of no use then.
+    /// The maximum backoff. Member lists can differ for a long time, as in a partial partition, and push/pulls do not
+    /// help then.
     static let longestWait: Milliseconds = 30_000
 
     var lastChange: Milliseconds = 0
     var notBefore: Milliseconds = 0
     var wait = Self.shortestWait
-    /// The digest of the present view, as long as nothing changed.
+    /// The cached digest of the member list.
     var digest: UInt64?
 }
 
@@ -30,20 +30,20 @@ extension MembershipCore {
         viewRepair.lastChange = now
     }
 
-    /// Who is there, with which incarnation: equal on two nodes that know the same, whatever their order. Suspicions do
-    /// not count, they go by themselves.
+    /// Returns an order-independent hash of the live members and their incarnations. Suspicions are ignored because
+    /// they resolve without help.
     mutating func viewDigest() -> UInt64 {
         if let digest = viewRepair.digest { return digest }
         let digest = table.members.reduce(0 as UInt64) { sum, member in
             guard !member.state.isGone else { return sum }
-            // Sums of similar names do not cancel out.
+            // Mix each hash, so that similar names do not cancel out in the sum.
             return sum &+ (member.name.octets + [0] + member.incarnation.bigEndianOctets).mixedHash
         }
         viewRepair.digest = digest
         return digest
     }
 
-    /// What goes into acks: the digest and the application's bytes, nothing in serf's dialect.
+    /// Returns the payload for acks: the digest followed by the application's bytes. Nil in the serf dialect.
     mutating func ownAckPayload() -> [UInt8]? {
         guard settings.dialect == .plain else { return nil }
         guard sharesView else { return ackPayload }
@@ -52,9 +52,9 @@ extension MembershipCore {
         return ViewRepair.mark + octets + (ackPayload ?? [])
     }
 
-    /// Looks at the digest of an ack.
+    /// Compares the digest in an ack payload with the local one.
     ///
-    /// - Returns: the application's bytes.
+    /// - Returns: The application's part of the payload.
     mutating func takeDigest(of payload: [UInt8], from name: NodeName) -> [UInt8] {
         let head = ViewRepair.mark.count + ViewRepair.digestOctets
         guard sharesView, payload.starts(with: ViewRepair.mark), payload.count >= head else { return payload }
@@ -72,7 +72,7 @@ extension MembershipCore {
         pushPull(with: member.address, .viewRepair, isJoin: false)
     }
 
-    /// Waits longer after each view that taught nothing.
+    /// Doubles the backoff after a push/pull that brought nothing new, and otherwise resets it.
     mutating func viewIsRepaired(bringsNews: Bool) {
         viewRepair.wait = bringsNews ? ViewRepair.shortestWait : min(viewRepair.wait * 2, ViewRepair.longestWait)
         viewRepair.notBefore = now + viewRepair.wait
@@ -80,7 +80,7 @@ extension MembershipCore {
 }
 
 extension [UInt8] {
-    /// The same on all nodes: FNV-1a, then mixed.
+    /// A hash that is identical on all nodes: FNV-1a followed by a mixing step.
     var mixedHash: UInt64 {
         var dice = SplitMix64(seed: FNV1a(self).value)
         return dice.next()

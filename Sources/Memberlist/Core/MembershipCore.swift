@@ -1,15 +1,15 @@
 import Basics
 
-/// One node's membership: memberlist's rules as a pure state machine. It has no clock, no socket and no randomness of
-/// its own; the same events at the same times with the same generator give the same effects.
+/// The memberlist (SWIM) protocol of one node as a pure state machine. It has no clock, socket or randomness of its
+/// own: the same events, times and generator always produce the same effects.
 package struct MembershipCore: Sendable {
     package let settings: CoreSettings
     package internal(set) var counters = CoreCounters()
-    /// Lifeguard's score of this node itself: 0 is well, 7 is worst.
+    /// This node's Lifeguard health score, from 0 (healthy) to 7.
     package internal(set) var health = 0
     package internal(set) var incarnation: UInt32
 
-    // One step's time, randomness and effects.
+    // The time, generator and effects of the current step.
     var now: Milliseconds = 0
     var dice = SplitMix64(seed: 0)
     var effects: [CoreEffect] = []
@@ -20,9 +20,9 @@ package struct MembershipCore: Sendable {
     var userState: [UInt8] = []
     var ackPayload: [UInt8]?
     var packetOverhead: Int
-    /// Members under suspicion, the first accused first.
+    /// The suspected members, oldest suspicion first.
     var suspects: [NodeName] = []
-    /// Rises with everything that a merge teaches about members.
+    /// Incremented whenever a merge brings a new or newer live member.
     var learned: UInt64 = 0
 
     var broadcasts: BroadcastQueue
@@ -31,7 +31,7 @@ package struct MembershipCore: Sendable {
     var sequence: UInt32 = 0
     var probe: Probe?
     var probePlace = 0
-    /// The turn of the last probe, where probes are shared out.
+    /// The round of the last probe, when probes follow the shared clock.
     var lastTurn: Milliseconds?
     var relays: [Relay] = []
 
@@ -49,7 +49,7 @@ package struct MembershipCore: Sendable {
     enum Phase: Hashable {
         case created
         case running
-        /// serf's leave intent is under way; the leave itself follows.
+        /// The serf leave intent is being gossiped. The memberlist leave follows.
         case announcingLeave(until: Milliseconds)
         case leaving(until: Milliseconds)
         case left
@@ -69,20 +69,20 @@ package struct MembershipCore: Sendable {
     var timing: GossipTiming { settings.timing }
     var name: NodeName { settings.name }
 
-    // MARK: What is known
+    // MARK: State
 
-    /// All known nodes, this one included, by name.
+    /// All known members, including this node, sorted by name.
     package var members: [Member] { table.members.sorted { $0.name < $1.name } }
 
     package func member(_ name: NodeName) -> Member? { table[name] }
 
-    /// Others that are alive or suspect.
+    /// The number of peers that are alive or suspect.
     package var peerCount: Int { table.members.count { !$0.state.isGone && $0.name != name } }
 
-    /// Known peers, the one heard of last at the end: what is worth keeping for the next start.
+    /// The addresses of known peers, most recently seen last, to persist for the next start.
     package var candidateAddresses: [GossipAddress] { candidates.peers.map(\.address) }
 
-    /// The queues' present lengths and what their bounds cost.
+    /// The current queue sizes and the number of dropped messages.
     package var queues: (messages: Int, bytes: Int, userMessages: Int, userBytes: Int, dropped: Int) {
         (
             broadcasts.count, broadcasts.bytes, userBroadcasts.count, userBroadcasts.bytes,
@@ -90,13 +90,13 @@ package struct MembershipCore: Sendable {
         )
     }
 
-    // MARK: One step
+    // MARK: Stepping
 
-    /// Takes an event and does what is due.
+    /// Handles an event, runs the timers that are due and returns the resulting effects.
     ///
     /// - Parameters:
-    ///   - now: never goes back; a lesser one counts as the last.
-    ///   - random: one number is drawn of it.
+    ///   - now: The monotonic time. A value below the previous one is treated as the previous one.
+    ///   - random: The generator. One number is drawn per step.
     package mutating func step(
         _ event: CoreEvent, now: Milliseconds, random: inout some RandomNumberGenerator
     ) -> [CoreEffect] {

@@ -1,8 +1,9 @@
 import Basics
 
-// What serf's agents expect of a member: their messages passed on, a leave announced, user state of their form.
+// Compatibility with serf agents, which expect members to relay their messages, announce a leave and send user state in
+// serf's format.
 
-/// The first octet of serf's messages.
+/// The type byte of a serf message.
 enum SerfType: UInt8 {
     case leave = 0
     case join = 1
@@ -10,22 +11,22 @@ enum SerfType: UInt8 {
     case userEvent = 3
     case query = 4
 
-    /// Messages that every member passes on once.
+    /// Whether every member rebroadcasts this type of message once.
     var isRelayed: Bool { self != .pushPull }
 }
 
-/// serf's logical clocks, and what was passed on already.
+/// serf's Lamport clock and the set of messages already relayed.
 struct SerfState: Sendable {
-    /// Between the leave intent and the leave.
+    /// The delay between the leave intent and the memberlist leave.
     static let leaveDelay: Milliseconds = 1_000
 
-    /// The greatest LTime of members' intents.
+    /// The highest Lamport time (`LTime`) seen in any intent.
     private(set) var clock: UInt64 = 0
     var seen: SeenMessages
 
     init(seen: SeenMessages) { self.seen = seen }
 
-    /// The next time on the clock.
+    /// Advances the clock and returns the new time.
     mutating func tick() -> UInt64 {
         clock = min(clock, .max - 1) + 1
         return clock
@@ -50,7 +51,7 @@ struct SerfState: Sendable {
         return writer.bytes
     }
 
-    /// Whom an intent concerns, and when it was made; nil for a broken one.
+    /// Parses a join or leave intent. Returns nil if it is malformed.
     static func intent(_ message: [UInt8]) -> (name: NodeName, time: UInt64)? {
         var reader = MessagePackReader(message, at: 1)
         var name: NodeName = ""
@@ -71,7 +72,7 @@ struct SerfState: Sendable {
 
     // MARK: User state
 
-    /// A state without events, with one key more that serf steps over.
+    /// Encodes a serf push/pull state without events. `state` goes under an extra key, which serf ignores.
     func encodedState(carrying state: [UInt8]) -> [UInt8] {
         var writer = MessagePackWriter(type: SerfType.pushPull.rawValue)
         writer.map(state.isEmpty ? 6 : 7)
@@ -88,9 +89,9 @@ struct SerfState: Sendable {
         return writer.bytes
     }
 
-    /// Learns the clock of a peer's state.
+    /// Parses a peer's serf state and witnesses its clock.
     ///
-    /// - Returns: what our own kind put into it; nil for anything else.
+    /// - Returns: The application state if the peer is a regdns node, otherwise nil.
     mutating func takeState(_ bytes: [UInt8]) -> [UInt8]? {
         guard bytes.first == SerfType.pushPull.rawValue else { return nil }
         var reader = MessagePackReader(bytes, at: 1)
@@ -112,19 +113,19 @@ struct SerfState: Sendable {
     }
 }
 
-/// Hashes of the last messages.
+/// A bounded set of hashes of recent messages.
 struct SeenMessages: Sendable {
     private let limit: Int
     private var hashes: Set<UInt64> = []
-    /// In the order of coming, a ring from `oldest` on.
+    /// A ring buffer in arrival order, starting at `oldest`.
     private var order: [UInt64] = []
     private var oldest = 0
 
     init(limit: Int) { self.limit = max(limit, 1) }
 
-    /// - Returns: whether it was new.
+    /// Records a message and returns whether it is new.
     mutating func insert(_ message: [UInt8]) -> Bool {
-        // Stable from run to run, unlike the standard library's.
+        // Unlike `Hasher`, FNV-1a is stable across runs.
         let hash = FNV1a(message).value
         guard hashes.insert(hash).inserted else { return false }
         if order.count < limit {
@@ -139,7 +140,7 @@ struct SeenMessages: Sendable {
 }
 
 extension MembershipCore {
-    /// The application's bytes of another node: serf's are passed on, ours are handed over.
+    /// Handles a user message: relays serf's messages and passes all others to the application.
     mutating func receive(user bytes: [UInt8], from sender: GossipAddress) {
         guard settings.dialect == .serf, let type = bytes.first.flatMap(SerfType.init) else {
             notify(.userMessage(bytes, from: sender))
@@ -156,7 +157,7 @@ extension MembershipCore {
         follow(type, intent.name, intent.time)
     }
 
-    /// Takes in who goes or comes.
+    /// Applies a join or leave intent.
     private mutating func follow(_ type: SerfType, _ member: NodeName, _ time: UInt64) {
         serf.witness(time)
         switch type {
@@ -164,7 +165,7 @@ extension MembershipCore {
             table.update(member) { $0.leaveTime = max($0.leaveTime ?? 0, time) }
             giveUp(member)
         case .leave where phase == .running:
-            // Somebody wants this node gone; it is here.
+            // Refute a leave intent about this node.
             broadcastJoinIntent()
         case .join:
             table.update(member) { if let left = $0.leaveTime, left < time { $0.leaveTime = nil } }
@@ -172,7 +173,7 @@ extension MembershipCore {
         }
     }
 
-    /// Says that this node is here, later than every word that it goes.
+    /// Broadcasts a join intent that supersedes every known leave intent for this node.
     mutating func broadcastJoinIntent() {
         let join = SerfState.joinIntent(name, time: serf.tick())
         _ = serf.seen.insert(join)

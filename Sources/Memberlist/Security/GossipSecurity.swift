@@ -1,20 +1,21 @@
-/// Label and keys of a node: what is put around every packet and stream.
+/// The label and encryption settings applied to every packet and stream.
 package struct GossipSecurity: Hashable, Sendable {
     package static let maxLabelOctets = 255
 
     package var keys: KeyRing
-    /// Empty: no label, as memberlist before 0.3.0 and serf.
+    /// Empty for no label, as in serf and in memberlist before 0.3.0.
     package let label: [UInt8]
-    /// Off while encryption is being turned on: plain input is taken although keys exist.
+    /// If false, plaintext input is accepted even with keys. Used while rolling out encryption.
     package var verifiesIncoming: Bool
-    /// Off while encryption is being turned on: plain output is sent although keys exist.
+    /// If false, output is sent in plaintext even with keys. Used while rolling out encryption.
     package var sealsOutgoing: Bool
-    /// Version 0 only where protocol 1 is configured.
+    /// The encryption format. Version 0 is only for protocol 1.
     package var sealVersion: Sealing.Version
-    /// Takes unlabelled input as if it had the own label, and refuses labelled one: something in front took it off.
+    /// Whether to treat unlabelled input as having this node's label and reject labelled input. For use behind a proxy
+    /// that strips the label.
     package var skipsInboundLabelCheck: Bool
 
-    /// - Returns: nil for a label of more than 255 octets.
+    /// Returns nil if the label is longer than 255 bytes.
     package init?(
         keys: KeyRing = KeyRing(), label: [UInt8] = [], verifiesIncoming: Bool = true, sealsOutgoing: Bool = true,
         sealVersion: Sealing.Version = .plain, skipsInboundLabelCheck: Bool = false
@@ -28,7 +29,7 @@ package struct GossipSecurity: Hashable, Sendable {
         self.skipsInboundLabelCheck = skipsInboundLabelCheck
     }
 
-    /// No key, no label.
+    /// Creates settings without keys or a label.
     package init() {
         keys = KeyRing()
         label = []
@@ -38,22 +39,22 @@ package struct GossipSecurity: Hashable, Sendable {
         skipsInboundLabelCheck = false
     }
 
-    /// The key that seals what is sent; nil when it is sent plain.
+    /// The key that encrypts output, or nil if output is plaintext.
     var sealingKey: GossipKey? { sealsOutgoing ? keys.primary : nil }
 
-    /// The most octets that label and seal add to a packet.
+    /// The maximum bytes that the label and encryption add to a packet.
     package var packetOverhead: Int {
         labelHeader.count + (sealingKey == nil ? 0 : sealVersion.overhead)
     }
 
-    /// What stands in front of every packet and every dialled stream; empty without a label.
+    /// The prefix of every packet and outbound stream. Empty without a label.
     package var labelHeader: [UInt8] {
         label.isEmpty ? [] : [MessageType.label.rawValue, UInt8(clamping: label.count)] + label
     }
 
-    /// The octets behind the label header, whose label is the right one.
+    /// Verifies the label header and returns the bytes after it.
     ///
-    /// - Throws: `truncated` while the header is not whole.
+    /// - Throws: `truncated` if the header is incomplete, or `wrongLabel`.
     func stripLabel(_ bytes: ArraySlice<UInt8>) throws(GossipWireError) -> ArraySlice<UInt8> {
         var rest = bytes
         var found: ArraySlice<UInt8> = []

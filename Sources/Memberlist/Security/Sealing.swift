@@ -6,24 +6,25 @@ package enum Sealing {
     static let tagOctets = AESGCM.tagOctets
     private static let block = 16
 
-    /// The two forms. Version 0 pads as PKCS7, always by at least one octet; only nodes configured for protocol 1 send
-    /// it.
+    /// The encryption format. Version 0 always adds PKCS7 padding, and only nodes configured for protocol 1 send it.
     package enum Version: UInt8, Sendable, CaseIterable {
         case padded = 0
         case plain = 1
 
-        /// The most octets that sealing adds.
+        /// The maximum bytes that encryption adds.
         package var overhead: Int { 1 + nonceOctets + tagOctets + (self == .padded ? block : 0) }
     }
 
-    /// How long `count` octets are when sealed.
+    /// Returns the encrypted size of `count` bytes.
     static func sealedCount(_ count: Int, _ version: Version) -> Int {
         count + 1 + nonceOctets + tagOctets + (version == .padded ? block - count % block : 0)
     }
 
+    /// Encrypts a message.
+    ///
     /// - Parameters:
-    ///   - data: what is authenticated with it and not sent.
-    ///   - random: gives the nonce; it must be a cryptographic one outside of tests.
+    ///   - data: Additional authenticated data, which is not transmitted.
+    ///   - random: The source of the nonce. It must be cryptographically secure outside tests.
     package static func seal(
         _ plain: [UInt8], key: GossipKey, version: Version, data: [UInt8], random: inout some RandomNumberGenerator
     ) throws(GossipWireError) -> [UInt8] {
@@ -40,7 +41,7 @@ package enum Sealing {
         }
     }
 
-    /// Tries every key in order.
+    /// Decrypts a message, trying each key in order.
     package static func open(
         _ sealed: ArraySlice<UInt8>, keys: KeyRing, data: [UInt8]
     ) throws(GossipWireError) -> (plain: [UInt8], version: Version) {

@@ -1,4 +1,4 @@
-/// The names of fields in memberlist's maps. They are Go's field names, so letter case counts.
+/// The keys of memberlist's msgpack maps. They are Go field names and are case-sensitive.
 package enum Field: UInt8, CaseIterable, Sendable {
     case addr
     case algo
@@ -23,7 +23,7 @@ package enum Field: UInt8, CaseIterable, Sendable {
     case userMsgLen
     case userStateLen
     case vsn
-    // serf's own fields, inside of user messages and user state.
+    // serf's fields, used in user messages and user state.
     case eventLTime
     case events
     case lTime
@@ -33,7 +33,7 @@ package enum Field: UInt8, CaseIterable, Sendable {
     case regdns
     case statusLTimes
 
-    /// The name as it stands on the wire.
+    /// The name on the wire.
     package var text: String {
         switch self {
         case .lTime: "LTime"
@@ -45,13 +45,13 @@ package enum Field: UInt8, CaseIterable, Sendable {
         }
     }
 
-    /// The names as octets, in the order of raw values.
+    /// The UTF-8 names, indexed by raw value.
     static let octets: [[UInt8]] = allCases.map { Array($0.text.utf8) }
 
     private static let byOctets: [[UInt8]: Field] = Dictionary(
         uniqueKeysWithValues: allCases.map { (Array($0.text.utf8), $0) })
 
-    /// The field of this name; nil for one that we do not know.
+    /// Returns nil for an unknown field name.
     init?(octets: ArraySlice<UInt8>) {
         guard octets.count <= 16, let field = Self.byOctets[Array(octets)] else { return nil }
         self = field

@@ -1,10 +1,10 @@
-/// Where a node listens: one port for packets and streams.
+/// A node's gossip address. UDP and TCP use the same port.
 package struct GossipAddress: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// 4 octets, or 16. An IPv4 address inside of IPv6 is kept as 4, so that both spellings are one address.
+    /// 4 or 16 bytes. An IPv4-mapped IPv6 address is stored as 4 bytes, so that both forms compare equal.
     package let ip: [UInt8]
     package let port: UInt16
 
-    /// - Returns: nil for anything but 4 or 16 octets.
+    /// Returns nil unless `ip` has 4 or 16 bytes.
     package init?(ip: [UInt8], port: UInt16) {
         switch ip.count {
         case 4: self.ip = ip

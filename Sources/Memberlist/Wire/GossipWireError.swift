@@ -1,54 +1,53 @@
-/// Why bytes are no gossip message, or a message cannot be written. Small: what, and where.
+/// An error in decoding or encoding a gossip message.
 package enum GossipWireError: Error, Hashable, Sendable {
-    /// The input ends before the item does. A stream that is still open may bring the rest: with `needed` bytes in all
-    /// it is worth another look.
+    /// The input is incomplete. On an open stream, retry once `needed` bytes in total have arrived.
     case truncated(needed: Int)
-    /// A message inside of a seal or of compression that ends too early.
+    /// A decrypted or decompressed message is incomplete.
     case cutShort
-    /// A packet, a wrapper or a part with nothing in it.
+    /// A packet, wrapper or part is empty.
     case empty
-    /// A byte that begins no msgpack value, or none that is taken here (extensions).
+    /// A byte that starts no supported msgpack value. Extension types are not supported.
     case badTag(UInt8, offset: Int)
-    /// A value of another kind than its field's.
+    /// A value has the wrong type for its field.
     case wrongKind(Field, offset: Int)
     /// A number outside of its field's range.
     case outOfRange(Field, offset: Int)
-    /// A field that is there twice.
+    /// A field appears twice.
     case duplicateField(Field)
     /// A message body that is not a map.
     case notAMap(offset: Int)
     /// A map key that is not text.
     case keyNotText(offset: Int)
-    /// Values nested deeper, or wrappers inside wrappers, than taken.
+    /// Values or wrappers are nested too deeply.
     case tooDeep(limit: Int)
-    /// More of something than taken.
+    /// A size or count exceeds its limit.
     case tooMuch(Quantity, limit: Int)
-    /// A first byte that is none of memberlist's types, or one that may not stand here.
+    /// The type byte is unknown or not allowed in this position.
     case unknownType(UInt8)
     /// A checksum that does not match.
     case badChecksum
     /// A compression algorithm other than 0.
     case unknownCompression(UInt64)
-    /// LZW text that is broken at this byte.
+    /// The LZW data is invalid at this offset.
     case badLZW(offset: Int)
-    /// A sealed message of another version than 0 and 1.
+    /// The encryption version is neither 0 nor 1.
     case unknownSealVersion(UInt8)
-    /// A sealed message that is shorter than its nonce and tag.
+    /// An encrypted message is shorter than its nonce and tag.
     case sealTooShort
-    /// No key of the ring opens the message.
+    /// No key in the ring decrypts the message.
     case noKeyOpens
-    /// Padding that is not as PKCS7 makes it.
+    /// The PKCS7 padding is invalid.
     case badPadding
-    /// A plain message where only sealed ones are taken.
+    /// A plaintext message arrived although encryption is required.
     case plainRefused
-    /// A sealed stream at a node without keys.
+    /// An encrypted stream arrived at a node without keys.
     case sealedWithoutKeys
-    /// A label where none, or another one, is expected; or the expected one is missing.
+    /// The label is missing, unexpected or different.
     case wrongLabel
-    /// The input cannot be sealed: no key, or the library refused.
+    /// Encryption failed.
     case sealFailed
 
-    /// Whether it is what nodes see of each other that have no key in common.
+    /// Whether this error is typical of two nodes that have no key in common.
     package var isOfKeys: Bool {
         switch self {
         case .noKeyOpens, .plainRefused, .sealedWithoutKeys, .unknownSealVersion, .sealTooShort, .badPadding: true
@@ -56,7 +55,7 @@ package enum GossipWireError: Error, Hashable, Sendable {
         }
     }
 
-    /// What can be too much.
+    /// The quantity that exceeded its limit.
     package enum Quantity: Hashable, Sendable {
         case elements
         case messages

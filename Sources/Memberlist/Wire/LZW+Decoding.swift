@@ -1,20 +1,20 @@
 extension LZW {
     private static let noCode = -1
 
-    /// The plain text.
+    /// Decompresses `input`.
     ///
-    /// - Parameter limit: the most octets to give out; a few octets of input can ask for thousands of times as many.
-    /// - Throws: `badLZW` for a code that is not there yet and for input without an end code, `tooMuch` at the limit.
+    /// - Parameter limit: The maximum output size in bytes. Input can expand by a factor of thousands.
+    /// - Throws: `badLZW` for an undefined code or a missing end code, and `tooMuch` at the limit.
     package static func decode(_ input: [UInt8], limit: Int) throws(GossipWireError) -> [UInt8] {
         var output: [UInt8] = []
         var prefix = [UInt16](repeating: 0, count: 4_096)
         var suffix = [UInt8](repeating: 0, count: 4_096)
-        // One code's text, last octet first.
+        // The expansion of the current code, in reverse order.
         var text: [UInt8] = []
         var bits = BitReader(input)
         var width = 9
         var last = noCode
-        // The code that the table gets next, as long as `last` is a code.
+        // The next code to be defined, provided that `last` is set.
         var high = end
         while true {
             let code = try bits.next(width)
@@ -29,7 +29,7 @@ extension LZW {
             text.removeAll(keepingCapacity: true)
             var walk = code
             if code == high, last != noCode {
-                // The code that is made by this very step: the last text and its own first octet.
+                // The KwKwK case: this step defines the code as the previous expansion plus its first byte.
                 walk = last
                 text.append(firstOctet(of: walk, prefix))
             }

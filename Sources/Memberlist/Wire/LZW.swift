@@ -1,11 +1,11 @@
-/// LZW octet for octet as Go's compress/lzw reads and writes it: least significant bit first, literals of 8 bits, codes
-/// of 9 to 12 bits, a clear code at the start.
+/// LZW, byte-compatible with Go's compress/lzw: least significant bit first, 8-bit literals, 9- to 12-bit codes and a
+/// leading clear code.
 package enum LZW {
     static let clear = 256
     static let end = 257
     private static let lastCode = 4_095
 
-    /// The compressed text, which may be longer than the plain one.
+    /// Compresses `input`. The result may be longer than the input.
     package static func encode(_ input: [UInt8]) -> [UInt8] {
         var bits = BitWriter(capacity: input.count / 2 + 8)
         var table = PairTable()
@@ -36,7 +36,7 @@ package enum LZW {
             current = Int(octet)
         }
         bits.put(current, width)
-        // The writer counts one step more, so the end code may be one bit wider.
+        // Go's writer advances the code once more, so the end code may be one bit wider.
         high += 1
         if high == 1 << width, width < 12 {
             width += 1
@@ -48,7 +48,7 @@ package enum LZW {
         return bits.finish()
     }
 
-    /// (code, octet) to code: open addressing, at most a quarter full.
+    /// An open-addressing map from (code, byte) to code, at most a quarter full.
     private struct PairTable {
         private static let size = 16_384
         /// The pair in the upper 20 bits, the code in the lower 12; a code is never 0.

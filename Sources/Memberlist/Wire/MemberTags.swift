@@ -1,8 +1,8 @@
-/// A member's metadata as tags: the octet `ff` and a msgpack map of texts, as serf's agents write theirs.
+/// Encodes tags as member metadata in serf's format: the byte `ff` followed by a msgpack map of strings.
 package enum MemberTags {
     private static let mark: UInt8 = 0xff
 
-    /// The metadata of these tags, in the order of their names.
+    /// Encodes the tags, sorted by name.
     package static func encode(_ tags: [String: String]) -> [UInt8] {
         var writer = MessagePackWriter(type: mark)
         writer.map(tags.count)
@@ -13,8 +13,8 @@ package enum MemberTags {
         return writer.bytes
     }
 
-    /// The tags of metadata; nil for metadata of another form. What is no UTF-8 is replaced, of equal names the last
-    /// counts.
+    /// Decodes tags, or returns nil if the metadata has another format. Invalid UTF-8 is replaced, and the last of
+    /// duplicate names wins.
     package static func decode(_ meta: [UInt8]) -> [String: String]? {
         guard meta.first == mark else { return nil }
         var reader = MessagePackReader(meta, at: 1)

@@ -1,17 +1,17 @@
-/// Reads msgpack values one after another, as tolerant as go-msgpack: both spellings of text and bytes, integers wider
-/// than they need to be, unknown fields.
+/// A msgpack reader that is as tolerant as go-msgpack: it accepts both the str and bin families, integers wider than
+/// necessary and unknown fields.
 ///
-/// Nothing is allocated from a length that the input does not cover, nothing recurses, and the number of values is
-/// bounded, so that looking at the same beginning again costs little.
+/// It never allocates for a length that the input does not cover, never recurses and limits the number of values, so
+/// parsing an incomplete message again is cheap.
 struct MessagePackReader {
-    /// Values in one message, fields that are skipped included.
+    /// The maximum number of values per message, including skipped ones.
     static let maxElements = 4_096
-    /// Arrays and maps inside of each other.
+    /// The maximum nesting depth of arrays and maps.
     static let maxDepth = 32
 
     private let bytes: [UInt8]
     private let end: Int
-    /// Where the next value begins.
+    /// The offset of the next value.
     private(set) var offset: Int
     private var elementsLeft = Self.maxElements
 
@@ -23,7 +23,7 @@ struct MessagePackReader {
 
     var isAtEnd: Bool { offset >= end }
 
-    // MARK: Raw pieces
+    // MARK: Raw bytes
 
     private mutating func take(_ count: Int) throws(GossipWireError) -> ArraySlice<UInt8> {
         let (stop, overflow) = offset.addingReportingOverflow(count)
@@ -36,15 +36,15 @@ struct MessagePackReader {
         try take(octets).reduce(0) { $0 << 8 | UInt64($1) }
     }
 
-    /// A length of up to four octets, which always fits.
+    /// Reads a length of up to four bytes, which always fits in an `Int`.
     private mutating func length(octets: Int) throws(GossipWireError) -> Int { Int(try unsigned(octets: octets)) }
 
-    /// Octets that stand behind the values, as a push/pull's user state does.
+    /// Reads unframed bytes, such as the user state after a push/pull's values.
     mutating func rawBytes(_ count: Int) throws(GossipWireError) -> [UInt8] { Array(try take(count)) }
 
     // MARK: Values
 
-    /// One value's head. Arrays and maps are not entered.
+    /// A scalar value, or the header of an array or map.
     enum Head {
         case none
         case bool(Bool)
@@ -63,7 +63,7 @@ struct MessagePackReader {
         do {
             return try readHead()
         } catch {
-            // The next look begins at the same value.
+            // Rewind, so that a retry starts at the same value.
             offset = start
             throw error
         }
@@ -97,14 +97,14 @@ struct MessagePackReader {
         }
     }
 
-    /// Two's complement of 1, 2, 4 or 8 octets.
+    /// Decodes a two's complement integer of 1, 2, 4 or 8 bytes.
     private func signed(_ octets: ArraySlice<UInt8>) -> Head {
         let start: UInt64 = (octets.first ?? 0) & 0x80 == 0 ? 0 : .max
         let value = Int64(bitPattern: octets.reduce(start) { $0 << 8 | UInt64($1) })
         return value < 0 ? .negative(value) : .unsigned(UInt64(value))
     }
 
-    /// Refuses containers that would have more elements than may be read.
+    /// Rejects a container with more elements than the remaining budget.
     private func container(_ head: Head) throws(GossipWireError) -> Head {
         switch head {
         case .array(let count) where count > elementsLeft, .map(let count) where count > elementsLeft / 2:
@@ -113,7 +113,7 @@ struct MessagePackReader {
         }
     }
 
-    /// Steps over one value with all that is inside.
+    /// Skips one value, including nested ones.
     mutating func skip() throws(GossipWireError) {
         // How many values are left at each depth.
         var left = [1]
@@ -132,10 +132,10 @@ struct MessagePackReader {
         }
     }
 
-    // MARK: Values of fields
+    // MARK: Field values
 
-    /// Enters a map and calls `body` for each field that we know; others are skipped. `body` reads or skips the value.
-    /// nil in place of the map means that every field is left out.
+    /// Reads a map and calls `body` for each known field, skipping the others. `body` must read or skip the value. A
+    /// nil in place of the map is treated as an empty map.
     mutating func fields(
         _ body: (Field, inout MessagePackReader) throws(GossipWireError) -> Void
     ) throws(GossipWireError) {
@@ -171,7 +171,7 @@ struct MessagePackReader {
         }
     }
 
-    /// Bytes written as a list of small numbers.
+    /// Reads bytes that were encoded as an array of integers.
     private mutating func octetArray(_ count: Int, _ field: Field, _ start: Int) throws(GossipWireError) -> [UInt8] {
         var octets: [UInt8] = []
         for _ in 0..<count {

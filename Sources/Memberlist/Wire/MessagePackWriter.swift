@@ -1,5 +1,5 @@
-/// Writes msgpack exactly as go-msgpack does by default ("old spec"): text and bytes share one family, integers take
-/// their shortest form. Fields must be written in the order of their names, since Go sorts them.
+/// Writes msgpack exactly as go-msgpack does by default ("old spec"): strings and bytes share one family, and integers
+/// use their shortest form. Write fields sorted by name, as Go does.
 struct MessagePackWriter {
     private(set) var bytes: [UInt8]
 
@@ -60,7 +60,7 @@ struct MessagePackWriter {
         text(octets)
     }
 
-    /// nil is written as nil, no bytes as no bytes; Go does both.
+    /// Writes nil and an empty value differently, as Go does.
     mutating func field(_ field: Field, bytes octets: [UInt8]?) {
         key(field)
         if let octets { text(octets) } else { null() }

@@ -1,4 +1,4 @@
-/// The first octet of every message. memberlist appends to this list and never changes it.
+/// The type byte of a message. memberlist only ever appends to this list.
 package enum MessageType: UInt8, Sendable {
     case ping = 0
     case indirectPing = 1

@@ -1,7 +1,7 @@
-// Bodies of messages, read. Fields that are left out are zero, as in Go.
+// Decoding of message bodies. Omitted fields are zero, as in Go.
 
 extension PingSource {
-    /// Takes the field if it is one of the source's.
+    /// Reads the field if it belongs to the ping source, and returns whether it did.
     fileprivate mutating func take(
         _ field: Field, _ reader: inout MessagePackReader
     ) throws(GossipWireError) -> Bool {
@@ -126,9 +126,9 @@ extension PushPullNode {
 }
 
 extension Message {
-    /// One message without wrappers. What stands behind its map is ignored, as Go does.
+    /// Decodes one unwrapped message. Trailing bytes are ignored, as in Go.
     ///
-    /// - Throws: `unknownType` also for types that are no messages of packets.
+    /// - Throws: `unknownType` for any type that is not a packet message.
     package init(reading bytes: [UInt8]) throws(GossipWireError) {
         guard let first = bytes.first else { throw .empty }
         var reader = MessagePackReader(bytes, at: 1)

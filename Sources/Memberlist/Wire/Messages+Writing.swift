@@ -1,4 +1,4 @@
-// Bodies of messages, written as Go writes them: fields in the order of their names.
+// Encoding of message bodies. Fields are sorted by name, as in Go.
 
 extension PingSource {
     fileprivate var fieldCount: Int { (address.isEmpty ? 0 : 1) + (node.octets.isEmpty ? 0 : 1) + (port == 0 ? 0 : 1) }
@@ -93,7 +93,8 @@ extension PushPullNode {
 }
 
 extension Message {
-    /// The message with its type in front. An alive without versions must not be sent: it would block every later join.
+    /// The type byte followed by the body. Never send an alive message without versions: it would block every later
+    /// join.
     package var encoded: [UInt8] {
         switch self {
         case .ping(let ping): ping.encoded
@@ -122,7 +123,7 @@ extension PushPull {
 }
 
 extension StreamMessage {
-    /// The message with its type in front, without wrappers.
+    /// The type byte followed by the body, without wrappers.
     package var encoded: [UInt8] {
         switch self {
         case .ping(let ping): return ping.encoded

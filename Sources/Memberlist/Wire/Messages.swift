@@ -1,6 +1,6 @@
-/// Where an answer to a ping is to go; left out by old peers.
+/// The reply address of a ping. Old peers omit it.
 package struct PingSource: Hashable, Sendable {
-    /// 4 or 16 octets; empty when the sender left it out.
+    /// 4 or 16 bytes, or empty if the sender omitted it.
     package var address: [UInt8]
     package var port: UInt16
     package var node: NodeName
@@ -11,14 +11,14 @@ package struct PingSource: Hashable, Sendable {
         self.node = node
     }
 
-    /// Where to answer; nil when the sender's address of the packet counts.
+    /// The address to reply to, or nil to use the packet's source address.
     package var answerAddress: GossipAddress? { port == 0 ? nil : GossipAddress(ip: address, port: port) }
 }
 
-/// "Are you `node`?" Answered by an ack with the same number.
+/// A liveness probe for `node`, which responds with an ack that has the same sequence number.
 package struct Ping: Hashable, Sendable {
     package var sequence: UInt32
-    /// Empty means whoever listens there.
+    /// The expected receiver. An empty name matches any node.
     package var node: NodeName
     package var source: PingSource
 
@@ -29,14 +29,14 @@ package struct Ping: Hashable, Sendable {
     }
 }
 
-/// "Ping `node` for me."
+/// A request to ping `node` on the sender's behalf.
 package struct IndirectPing: Hashable, Sendable {
     package var sequence: UInt32
-    /// 4 or 16 octets.
+    /// 4 or 16 bytes.
     package var target: [UInt8]
     package var port: UInt16
     package var node: NodeName
-    /// Whether a nack is wanted when `node` does not answer.
+    /// Whether to send a nack if `node` does not respond.
     package var wantsNack: Bool
     package var source: PingSource
 
@@ -55,7 +55,7 @@ package struct IndirectPing: Hashable, Sendable {
 
 package struct Ack: Hashable, Sendable {
     package var sequence: UInt32
-    /// The application's; nil and empty mean the same.
+    /// The application's payload. Nil and empty are equivalent.
     package var payload: [UInt8]?
 
     package init(sequence: UInt32, payload: [UInt8]? = nil) {
@@ -64,15 +64,15 @@ package struct Ack: Hashable, Sendable {
     }
 }
 
-/// A helper's "no answer yet".
+/// Reports that the target of an indirect ping has not responded yet.
 package struct Nack: Hashable, Sendable {
     package var sequence: UInt32
 
     package init(sequence: UInt32) { self.sequence = sequence }
 }
 
-/// What suspect and dead messages say: `from` accuses `node`. A dead message whose `from` is the node itself is its
-/// leave.
+/// The body of a suspect or dead message, in which `from` accuses `node`. A dead message with `from` equal to `node` is
+/// a graceful leave.
 package struct Accusation: Hashable, Sendable {
     package var incarnation: UInt32
     package var node: NodeName
@@ -85,16 +85,16 @@ package struct Accusation: Hashable, Sendable {
     }
 }
 
-/// "`node` lives here, and says of itself …"
+/// Announces that `node` is alive, with its address, metadata and versions.
 package struct Alive: Hashable, Sendable {
     package var incarnation: UInt32
     package var node: NodeName
-    /// 4 or 16 octets from a sound peer; anything from others.
+    /// 4 or 16 bytes if valid. Decoding does not check the length.
     package var address: [UInt8]?
     package var port: UInt16
-    /// At most 512 octets from a sound peer. Go writes nil or empty, depending on where it learnt of the node.
+    /// At most 512 bytes if valid. Go writes nil or empty, depending on how it learned of the node.
     package var meta: [UInt8]?
-    /// nil when there were not exactly six; such a message must not be taken.
+    /// Nil unless the field had exactly six bytes. The message must then be rejected.
     package var versions: ProtocolVersions?
 
     package init(
@@ -110,7 +110,7 @@ package struct Alive: Hashable, Sendable {
     }
 }
 
-/// One message of a packet, with all wrappers gone.
+/// One unwrapped message from a packet.
 package enum Message: Hashable, Sendable {
     case ping(Ping)
     case indirectPing(IndirectPing)
@@ -119,6 +119,6 @@ package enum Message: Hashable, Sendable {
     case suspect(Accusation)
     case alive(Alive)
     case dead(Accusation)
-    /// The application's bytes.
+    /// An application message.
     case user([UInt8])
 }

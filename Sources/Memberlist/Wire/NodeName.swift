@@ -1,7 +1,7 @@
-/// A node's name: its identity in the cluster. Compared as octets, never as text, so that two spellings of one letter
-/// are two names on every node.
+/// A node's unique name in the cluster. Names are compared as bytes, so every node treats different Unicode
+/// normalisations as different names.
 package struct NodeName: Hashable, Comparable, Sendable, CustomStringConvertible, ExpressibleByStringLiteral {
-    /// The longest name that is taken into the table. memberlist knows no limit; serf's is 128.
+    /// The longest name that the member table accepts. memberlist has no limit, and serf's is 128.
     package static let maxOctets = 255
 
     package let octets: [UInt8]
@@ -14,6 +14,6 @@ package struct NodeName: Hashable, Comparable, Sendable, CustomStringConvertible
         left.octets.lexicographicallyPrecedes(right.octets)
     }
 
-    /// For people: octets that are no UTF-8 are replaced.
+    /// The name for display, with invalid UTF-8 replaced.
     package var description: String { String(decoding: octets, as: UTF8.self) }
 }

@@ -1,12 +1,13 @@
-/// Packets to messages and back: label, seal, checksum, compression, compound, message.
+/// Encodes and decodes packets. The layers, outermost first: label, encryption, checksum, compression, compound,
+/// message.
 package struct PacketCodec: Sendable {
-    /// Wrappers inside of each other. Peers make two.
+    /// The maximum nesting depth of wrappers. Real peers use two.
     package static let maxDepth = 8
-    /// Messages in one packet, dropped ones included.
+    /// The maximum number of messages per packet, including dropped ones.
     package static let maxMessages = 1_024
 
     package var security: GossipSecurity
-    /// Whether packets are compressed that become shorter by it. Compressed ones are always read.
+    /// Whether to compress packets when that makes them shorter. Compressed input is always accepted.
     package var compresses: Bool
 
     package init(security: GossipSecurity = GossipSecurity(), compresses: Bool = true) {
@@ -16,16 +17,18 @@ package struct PacketCodec: Sendable {
 
     // MARK: Reading
 
-    /// What was in a packet.
+    /// The decoded contents of a packet.
     package struct Contents: Hashable, Sendable {
         package var messages: [Message] = []
-        /// Why parts of it were dropped; the other parts are good.
+        /// The errors of parts that were dropped. The other parts are valid.
         package var problems: [GossipWireError] = []
-        /// Parts that a compound announced and did not hold.
+        /// The number of parts that a compound message declared but did not contain.
         package var lostParts = 0
     }
 
-    /// - Throws: what concerns the whole packet: label, seal, checksum. Broken parts are in `problems`.
+    /// Decodes a packet. Errors in single parts are reported in `problems`.
+    ///
+    /// - Throws: If the label, encryption or checksum of the whole packet is invalid.
     package func decode(_ bytes: [UInt8]) throws(GossipWireError) -> Contents {
         let plain = try open(try security.stripLabel(bytes[...]))
         let message = try Checksum.decode(plain) ?? plain
@@ -44,12 +47,11 @@ package struct PacketCodec: Sendable {
         }
     }
 
-    /// Takes off compound and compression, which nest in any order. What is still wrapped waits in a list, so that
-    /// nothing recurses.
+    /// Removes compound and compression wrappers, which can nest in any order. Uses an explicit stack instead of
+    /// recursion.
     private func unwrap(_ message: [UInt8]) -> Contents {
         var contents = Contents()
         var plainLeft = Compression.packetLimit
-        // Last one first.
         var waiting = [(bytes: message, depth: 0)]
         while let (bytes, depth) = waiting.popLast() {
             guard contents.messages.count + contents.problems.count < Self.maxMessages else {
@@ -67,7 +69,7 @@ package struct PacketCodec: Sendable {
         return contents
     }
 
-    /// What is inside of one wrapper; nothing when it was a message, which is noted.
+    /// Returns the parts inside one wrapper. A plain message is appended to `contents` instead.
     private func layer(
         _ bytes: [UInt8], _ depth: Int, _ plainLeft: inout Int, _ contents: inout Contents
     ) throws(GossipWireError) -> [[UInt8]] {
@@ -91,9 +93,9 @@ package struct PacketCodec: Sendable {
 
     // MARK: Writing
 
-    /// One packet of encoded messages: at least one, at most `Compound.maxPartsWritten`.
+    /// Builds one packet from 1 to `Compound.maxPartsWritten` encoded messages.
     ///
-    /// - Parameter checksum: whether the receiver is known to understand one (protocol 5).
+    /// - Parameter checksum: Whether the receiver supports checksums (protocol 5).
     package func encode(
         _ messages: [[UInt8]], checksum: Bool, random: inout some RandomNumberGenerator
     ) throws(GossipWireError) -> [UInt8] {

@@ -1,5 +1,5 @@
-/// What a node speaks: memberlist's protocol and its application's (the "delegate"), each as least, greatest and
-/// present value. On the wire six octets, `Vsn`.
+/// The minimum, maximum and current versions of the memberlist protocol and of the application ("delegate") protocol.
+/// Encoded as the six bytes of `Vsn`.
 package struct ProtocolVersions: Hashable, Sendable {
     package var protocolMin: UInt8
     package var protocolMax: UInt8
@@ -20,7 +20,8 @@ package struct ProtocolVersions: Hashable, Sendable {
         self.delegateNow = delegateNow
     }
 
-    /// nil unless there are exactly six octets: a shorter list ends old peers, a missing one blocks every later join.
+    /// Returns nil unless there are exactly six bytes. A shorter list crashes old peers, and a missing one blocks every
+    /// later join.
     package init?(octets: [UInt8]?) {
         guard let octets, octets.count == 6 else { return nil }
         self.init(
@@ -30,7 +31,7 @@ package struct ProtocolVersions: Hashable, Sendable {
 
     package var octets: [UInt8] { [protocolMin, protocolMax, protocolNow, delegateMin, delegateMax, delegateNow] }
 
-    /// memberlist ignores an alive message unless this holds.
+    /// Whether the protocol range is valid. memberlist ignores an alive message otherwise.
     package var isUsable: Bool { protocolMin > 0 && protocolMax > 0 && protocolMin <= protocolMax }
 
     /// Memberlist with the delegate versions unset.

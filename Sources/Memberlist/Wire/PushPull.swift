@@ -1,24 +1,24 @@
-/// What a node is said to be.
+/// The membership state of a node.
 package enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
     case alive = 0
     case suspect = 1
     case dead = 2
     case left = 3
 
-    /// Dead or left: nobody probes it.
+    /// Whether the node is dead or has left. Such nodes are not probed.
     package var isGone: Bool { self == .dead || self == .left }
 }
 
-/// One node as a push/pull tells of it.
+/// One member entry in a push/pull.
 package struct PushPullNode: Hashable, Sendable {
     package var incarnation: UInt32
     package var name: NodeName
     package var address: [UInt8]?
     package var port: UInt16
     package var meta: [UInt8]?
-    /// nil for a number that has no meaning; such an entry is not taken.
+    /// Nil for an unknown state, in which case the entry is ignored.
     package var state: NodeState?
-    /// nil when there were not exactly six; such an entry is not taken.
+    /// Nil unless the field had exactly six bytes. The entry is then ignored.
     package var versions: ProtocolVersions?
 
     package init(
@@ -35,9 +35,9 @@ package struct PushPullNode: Hashable, Sendable {
     }
 }
 
-/// The whole view of a node, and a few bytes of its application. Both sides of a stream send one.
+/// A node's full member list and application state. Both sides of a push/pull send one.
 package struct PushPull: Hashable, Sendable {
-    /// Said by a node that joins, and said back.
+    /// Set by a joining node and echoed in the response.
     package var join: Bool
     package var nodes: [PushPullNode]
     package var userState: [UInt8]
@@ -49,14 +49,14 @@ package struct PushPull: Hashable, Sendable {
     }
 }
 
-/// The one message of a stream's direction.
+/// A stream message. Each direction of a stream carries exactly one.
 package enum StreamMessage: Hashable, Sendable {
     case ping(Ping)
     case ack(Ack)
     case pushPull(PushPull)
     case user([UInt8])
-    /// The answer to anything unreadable: its reason.
+    /// The response to an undecodable request, with the reason.
     case error([UInt8])
-    /// A type of our own (`StreamLimits.ownTypes`): after the type a length of four octets, then the body.
+    /// A custom message type (`StreamLimits.ownTypes`): the type byte, a four-byte length and the body.
     case own(type: UInt8, body: [UInt8])
 }

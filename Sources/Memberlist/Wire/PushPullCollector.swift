@@ -1,8 +1,8 @@
-/// Reads a push/pull that comes in pieces: each node is read once, however many pieces there are.
+/// Decodes a push/pull incrementally, parsing each node once however the input is split.
 struct PushPullCollector {
     private var header: Header?
     private var nodes: [PushPullNode] = []
-    /// Where the next item begins, counted from the type.
+    /// The offset of the next item, counted from the type byte.
     private var offset = 1
 
     private struct Header {
@@ -11,8 +11,10 @@ struct PushPullCollector {
         var userState = 0
     }
 
-    /// - Parameter bytes: all of the message that has come, its type included.
-    /// - Throws: `truncated` while more is needed.
+    /// Continues decoding.
+    ///
+    /// - Parameter bytes: The whole message received so far, including its type byte.
+    /// - Throws: `truncated` if more input is needed.
     mutating func collect(_ bytes: [UInt8], _ limits: StreamLimits) throws(GossipWireError) -> PushPull {
         let header: Header
         if let known = self.header { header = known } else { header = try readHeader(bytes, limits) }

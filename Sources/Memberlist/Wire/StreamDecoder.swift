@@ -1,16 +1,16 @@
-/// Takes one side's octets of a stream as they come, in pieces of any size, and finds the one message that they hold.
-/// Octets behind it are not looked at, but kept behind an own message, whose stream may go on.
+/// Incrementally decodes the single message in one direction of a stream. Trailing bytes are ignored, except after a
+/// custom message, where the stream may continue and they are retained in `rest`.
 package struct StreamDecoder: Sendable {
     private let security: GossipSecurity
     private let limits: StreamLimits
     private var phase: Phase
     private var input: [UInt8] = []
-    /// As long as `input` is shorter, another look is of no use.
+    /// The length that `input` must reach before parsing is retried.
     private var needed = 1
     private var collector: PushPullCollector?
-    /// Where an own message ends in `input`.
+    /// The end offset of a custom message in `input`.
     private var end: Int?
-    /// What came behind an own message (`StreamMessage.own`), once it is there.
+    /// The bytes received after a complete custom message (`StreamMessage.own`).
     package private(set) var rest: [UInt8] = []
 
     private enum Phase {
@@ -20,21 +20,23 @@ package struct StreamDecoder: Sendable {
         case done
     }
 
-    /// - Parameter side: who wrote the octets. Only the dialling side writes a label.
+    /// - Parameter side: The side that wrote the input. Only the dialling side writes a label.
     package init(side: StreamSide, security: GossipSecurity = GossipSecurity(), limits: StreamLimits = StreamLimits()) {
         self.security = security
         self.limits = limits
         phase = side == .dialler ? .label : .first
     }
 
-    /// How many octets wait for the rest of their message.
+    /// The number of bytes buffered for the incomplete message.
     package var buffered: Int { input.count }
 
-    /// Whether the message has come; nothing is taken after it.
+    /// Whether the message is complete. Further input is ignored.
     package var isDone: Bool { phase == .done }
 
-    /// - Returns: the message once it is whole, nil while more is needed.
-    /// - Throws: when it can become none any more. The decoder is of no use then.
+    /// Appends input.
+    ///
+    /// - Returns: The message once it is complete, or nil if more input is needed.
+    /// - Throws: If the input is invalid. The decoder must then be discarded.
     package mutating func append(_ bytes: some Collection<UInt8>) throws(GossipWireError) -> StreamMessage? {
         guard phase != .done else { return nil }
         guard bytes.count <= limits.streamBytes - input.count else {
@@ -59,11 +61,11 @@ package struct StreamDecoder: Sendable {
         return nil
     }
 
-    /// One step further; `truncated` when the step needs more octets.
+    /// Advances by one phase, or throws `truncated` if that needs more input.
     private mutating func advance() throws(GossipWireError) -> StreamMessage? {
         switch phase {
         case .label:
-            // One octet says whether there is a label header at all.
+            // The first byte shows whether there is a label header.
             input = Array(try security.stripLabel(input[...]))
             phase = .first
             needed = 1
@@ -91,7 +93,7 @@ package struct StreamDecoder: Sendable {
         }
     }
 
-    /// Opens the sealed message, which must be whole.
+    /// Decrypts the message, or throws `truncated` if it is incomplete.
     private mutating func unseal() throws(GossipWireError) -> [UInt8] {
         let head = input.prefix(5)
         guard let length = UInt32(bigEndianOctets: head.dropFirst()) else { throw .truncated(needed: 5) }
@@ -110,12 +112,12 @@ package struct StreamDecoder: Sendable {
             collector = nil
             return try plainMessage(plain, whole: true)
         } catch .truncated {
-            // Nothing can follow what was sealed or compressed.
+            // Decrypted or decompressed data is final, so more input cannot complete it.
             throw .cutShort
         }
     }
 
-    /// - Parameter whole: whether `bytes` are all there will be, for they came out of a seal or of compression.
+    /// - Parameter whole: Whether `bytes` is final because it came from decryption or decompression.
     private mutating func plainMessage(_ bytes: [UInt8], whole: Bool) throws(GossipWireError) -> StreamMessage {
         guard let type = bytes.first else { throw .truncated(needed: 1) }
         var reader = MessagePackReader(bytes, at: 1)
@@ -131,7 +133,7 @@ package struct StreamDecoder: Sendable {
         case .user: return .user(try userBytes(&reader))
         case .pushPull:
             var state = collector ?? PushPullCollector()
-            // One owner only, or each piece would copy the nodes of all pieces before.
+            // Keep the collector uniquely referenced, or each append would copy all nodes parsed so far.
             collector = nil
             defer { collector = whole ? nil : state }
             return .pushPull(try state.collect(bytes, limits))

@@ -1,7 +1,7 @@
-/// A message of a stream with its wrappers: label, seal, compression, message.
+/// Encodes a stream message. The layers, outermost first: label, encryption, compression, message.
 package struct StreamEncoder: Sendable {
     package var security: GossipSecurity
-    /// Whether messages are compressed; if so, all of them, even those that grow by it.
+    /// Whether to compress every message, even one that grows as a result.
     package var compresses: Bool
 
     package init(security: GossipSecurity = GossipSecurity(), compresses: Bool = true) {
@@ -9,7 +9,7 @@ package struct StreamEncoder: Sendable {
         self.compresses = compresses
     }
 
-    /// - Parameter side: only the dialling side writes the label; both sides seal with it.
+    /// - Parameter side: Only the dialling side writes the label, but both sides authenticate it.
     package func encode(
         _ message: StreamMessage, side: StreamSide, random: inout some RandomNumberGenerator
     ) throws(GossipWireError) -> [UInt8] {
@@ -31,26 +31,27 @@ package struct StreamEncoder: Sendable {
     }
 }
 
-/// Who wrote what is read or written.
+/// The side of a stream that wrote a message.
 package enum StreamSide: Sendable {
     case dialler
     case answerer
 }
 
-/// How much of a stream is taken.
+/// Size limits for incoming streams.
 package struct StreamLimits: Hashable, Sendable {
-    /// The most octets behind type 10 and its length (memberlist's limit).
+    /// The maximum size in bytes of an encrypted message (type 10), as in memberlist.
     package static let sealedBytes = 20_971_520
 
-    /// Members in one push/pull. Newest memberlist takes 1,048,576; each costs some hundred octets of memory here.
+    /// The maximum number of members per push/pull. Current memberlist allows 1,048,576, but each costs a few hundred
+    /// bytes here.
     package var nodes = 65_536
     package var userStateBytes = 20_971_520
     package var userBytes = 20_971_520
-    /// What a compressed stream may become (newest memberlist's limit).
+    /// The maximum decompressed size, as in current memberlist.
     package var plainBytes = 41_943_040
-    /// All of a plain stream's message.
+    /// The maximum size of a message on the wire.
     package var streamBytes = 41_943_040
-    /// First octets of own stream messages: from the far end of the list, never one that memberlist has.
+    /// The type bytes of custom stream messages, chosen far above the ones that memberlist uses.
     package var ownTypes: Set<UInt8> = [208]
 
     package init() {}

@@ -1,8 +1,7 @@
 extension UInt32 {
-    /// Four octets, the greatest first.
     var bigEndianOctets: [UInt8] { [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: self >> $0) } }
 
-    /// nil unless there are four octets.
+    /// Returns nil unless there are exactly four bytes.
     init?(bigEndianOctets octets: ArraySlice<UInt8>) {
         guard octets.count == 4 else { return nil }
         self = octets.reduce(0) { $0 << 8 | UInt32($1) }
@@ -11,13 +10,14 @@ extension UInt32 {
 
 /// Type 7: several messages in one packet.
 package enum Compound {
-    /// The most parts to write: a memberlist 0.2.2 counts their lengths in eight bits and garbles 128 and more.
+    /// The maximum number of parts to write. memberlist 0.2.2 indexes their lengths with eight bits and corrupts 128 or
+    /// more.
     package static let maxPartsWritten = 127
-    /// What the wrapper costs, and what each part costs.
+    /// The framing bytes of the wrapper and of each part.
     package static let overhead = 2
     package static let partOverhead = 2
 
-    /// - Throws: `tooMuch` for more parts, or longer ones, than may be written.
+    /// - Throws: `tooMuch` if there are too many parts or one is too long.
     package static func encode(_ parts: [[UInt8]]) throws(GossipWireError) -> [UInt8] {
         guard parts.count <= maxPartsWritten else { throw .tooMuch(.parts, limit: maxPartsWritten) }
         var bytes = [MessageType.compound.rawValue, UInt8(parts.count)]
@@ -29,7 +29,7 @@ package enum Compound {
         return bytes
     }
 
-    /// The parts, and how many were cut off: the parts before a bad one are kept.
+    /// Returns the complete parts and the number that were cut off.
     static func decode(_ bytes: ArraySlice<UInt8>) throws(GossipWireError) -> (parts: [ArraySlice<UInt8>], lost: Int) {
         guard let count = bytes.first.map({ Int($0) }) else { throw .truncated(needed: 2) }
         let lengths = bytes.dropFirst().prefix(count * 2)
@@ -47,7 +47,7 @@ package enum Compound {
     }
 }
 
-/// Type 12: a checksum over the rest of the packet. Only looked for outermost.
+/// Type 12: a checksum of the rest of the packet. Recognised only as the outermost wrapper.
 package enum Checksum {
     package static let overhead = 5
 
@@ -55,7 +55,7 @@ package enum Checksum {
         [MessageType.checksum.rawValue] + CRC32.of(bytes[...]).bigEndianOctets + bytes
     }
 
-    /// What follows a checksum that matches; nil when the packet does not begin with one.
+    /// Verifies the checksum and returns the bytes after it, or nil if the packet has no checksum.
     static func decode(_ bytes: [UInt8]) throws(GossipWireError) -> [UInt8]? {
         guard bytes.first == MessageType.checksum.rawValue, bytes.count >= overhead else { return nil }
         let rest = bytes[overhead...]
@@ -76,9 +76,9 @@ package enum CRC32 {
     }
 }
 
-/// Type 9: a message in LZW.
+/// Type 9: an LZW-compressed message.
 package enum Compression {
-    /// The most plain octets of one packet's wrappers together.
+    /// The maximum total decompressed bytes per packet.
     package static let packetLimit = 65_536
 
     package static func encode(_ bytes: [UInt8]) -> [UInt8] {
@@ -89,7 +89,7 @@ package enum Compression {
         return writer.bytes
     }
 
-    /// - Throws: `truncated` when the map goes on behind the input, `empty` when nothing is inside.
+    /// - Throws: `truncated` if the map is incomplete, or `empty` if it contains no data.
     static func decode(_ reader: inout MessagePackReader, limit: Int) throws(GossipWireError) -> [UInt8] {
         var algorithm: UInt64 = 0
         var buffer: [UInt8]?

@@ -1,22 +1,22 @@
 import RegistryStore
 
-/// Changes of some revisions as the bytes of a row.
+/// Encodes the changes of a range of revisions for a row of the `history` table.
 enum HistoryBytes {
     private static let form: UInt8 = 1
 
     private enum Flag {
-        /// The lowest bits are the kind.
+        /// The mask for the `OperationKind`, in the lowest two bits.
         static let kind: UInt8 = 3
         static let contentChanged: UInt8 = 4
         static let renewal: UInt8 = 8
         static let before: UInt8 = 16
         static let after: UInt8 = 32
         static let value: UInt8 = 64
-        /// The namespace is another than that of the change before.
+        /// The namespace differs from that of the previous change.
         static let namespace: UInt8 = 128
     }
 
-    /// The revisions must grow.
+    /// Encodes batches, which must be in increasing revision order.
     static func encode(_ batches: [KeptBatch]) -> [UInt8] {
         var writer = ByteWriter()
         writer.byte(form)
@@ -59,7 +59,7 @@ enum HistoryBytes {
         writer.signed(Int(revisions.puts))
     }
 
-    /// Nil when the bytes are no changes.
+    /// Decodes batches, or returns nil if the bytes are malformed.
     static func decode(_ bytes: [UInt8]) -> [KeptBatch]? {
         var reader = ByteReader(bytes)
         guard (try? reader.byte()) == form, let batches = try? reader.batches(), reader.isAtEnd else { return nil }
@@ -115,13 +115,14 @@ extension ByteReader {
     }
 }
 
-/// The stretches of a row of revisions as text: `first-last-mark` for each, without a last one where it goes on.
+/// Encodes revision ranges as comma-separated `first-last-mark` triples. `last` is empty for a range that is still
+/// open.
 enum StretchText {
     static func text(of stretches: [RevisionStretch]) -> String {
         stretches.map { "\($0.first)-\($0.last.map(String.init) ?? "")-\($0.mark)" }.joined(separator: ",")
     }
 
-    /// Nil when the text is none of these.
+    /// Parses the ranges, or returns nil if the text is malformed.
     static func stretches(_ text: String) -> [RevisionStretch]? {
         var stretches: [RevisionStretch] = []
         for part in text.split(separator: ",") {

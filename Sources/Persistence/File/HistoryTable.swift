@@ -1,15 +1,15 @@
 import RegistryStore
 
-/// The table `history`: the changes that the store still remembers, a row for each group.
+/// The `history` table, which holds the changes that the store still retains, with one row per group commit.
 ///
-/// It is as long as the store's feed, and up to `freshMax` changes longer, so that rows go many at a time.
+/// It covers the store's change feed plus up to `freshMax` older changes, so that rows are deleted in batches.
 struct HistoryTable: Sendable {
     private let put: SQLiteStatement
     private let read: SQLiteStatement
     private let drop: SQLiteStatement
-    /// The revision through which changes are kept; nil when there are none.
+    /// The latest revision in the table, or nil if it is empty.
     private(set) var through: Int64?
-    /// Changes written since the table was last looked through for forgotten ones. It begins with a look.
+    /// The number of changes written since the last prune. It starts at the threshold, so that the first write prunes.
     private var fresh = HistoryTable.freshMax
     private static let freshMax = 4096
 
@@ -25,10 +25,10 @@ struct HistoryTable: Sendable {
         through = try database.integer("SELECT revision FROM history ORDER BY revision DESC LIMIT 1")
     }
 
-    /// Has the next changes take the place of all there are.
+    /// Makes the next write replace all existing rows.
     mutating func forget() { through = nil }
 
-    /// Writes changes; gives the bytes of the row.
+    /// Writes a row of changes and returns its size in bytes.
     mutating func add(_ changes: ChangesToKeep) throws(SQLiteError) -> Int {
         let bytes = HistoryBytes.encode(changes.batches.map { KeptBatch($0) })
         let count = changes.batches.reduce(0) { $0 + $1.changes.count }
@@ -51,18 +51,20 @@ struct HistoryTable: Sendable {
         return sum.value
     }
 
-    /// An entry whose revisions only a row that went may have told: equal puts write no entry.
+    /// An entry whose latest revision may have been recorded only in a deleted history row. This happens because a put
+    /// of an unchanged value does not rewrite the entry's row.
     typealias Told = (namespace: Namespace, key: [UInt8], modified: Int64)
 
-    /// Removes the rows of changes that the store has forgotten, now and then.
+    /// Deletes the rows of compacted changes, once enough new changes have been written. Returns the entries whose
+    /// revisions must now be written to their own rows.
     mutating func prune(through compacted: Int64) throws(SQLiteError) -> [Told] {
         guard fresh > Self.freshMax, let through else { return [] }
         fresh = 0
-        // The last row says how far the history goes.
+        // Always retain the last row, because it records the latest revision.
         return try take(through: min(compacted, through - 1))
     }
 
-    /// Makes room for changes that do not follow on the rows there are, which they end.
+    /// Deletes all rows if `changes` does not directly follow them, since the history must have no gaps.
     func makeRoom(for changes: ChangesToKeep) throws(SQLiteError) -> [Told] {
         changes.after == through ? [] : try take(through: .max)
     }

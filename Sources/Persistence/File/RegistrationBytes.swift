@@ -1,6 +1,6 @@
 import RegistryStore
 
-/// A registration as the bytes of a row's value.
+/// Encodes a registration for the `value` column of an entry row.
 enum RegistrationBytes {
     private static let form: UInt8 = 1
 
@@ -11,9 +11,9 @@ enum RegistrationBytes {
         return writer.bytes
     }
 
-    /// Nil when the bytes are no registration.
+    /// Decodes a registration, or returns nil if the bytes are malformed.
     ///
-    /// - Parameter neighbour: an instance that may have much in common with that of the registration.
+    /// - Parameter neighbour: The attributes of a similar instance, which are reused if they match.
     static func decode(_ bytes: [UInt8], beside neighbour: InstanceAttributes? = nil) -> Registration? {
         guard var reader = reader(of: bytes),
             let registration = try? reader.registration(as: .row, beside: neighbour), reader.isAtEnd
@@ -23,7 +23,7 @@ enum RegistrationBytes {
         return registration
     }
 
-    /// A reader at the registration; nil for bytes of another form.
+    /// Returns a reader positioned after the format byte, or nil if the format is unknown.
     static func reader(of bytes: [UInt8]) -> ByteReader? {
         var reader = ByteReader(bytes)
         return (try? reader.byte()) == form ? reader : nil

@@ -1,7 +1,7 @@
 import RegistryStore
 
 extension SQLiteDatabase {
-    /// Reads the changes that were kept, and what they say of entries whose rows are older.
+    /// Reads the persisted history, and updates the entries whose rows have older revisions than the history.
     func readHistory(_ reading: inout FileReading) throws(SQLiteError) {
         var batches: [KeptBatch] = []
         var (compacted, through): (Int64?, Int64?)
@@ -28,7 +28,8 @@ extension SQLiteDatabase {
 }
 
 extension KeptFacts {
-    /// The row as it was at a revision. What it was later is lost, and its numbers count as told.
+    /// Returns the revision ranges as of `revision`. The history of later ranges is lost, so they count as reserved:
+    /// clients may have seen them.
     fileprivate mutating func takeStretches(through revision: Int64) -> [RevisionStretch] {
         reserved = max(reserved, stretches.last?.first ?? 0)
         var known = stretches.filter { $0.first <= revision }
@@ -38,7 +39,7 @@ extension KeptFacts {
 }
 
 extension KeptContent {
-    /// Gives entries the revisions of their last equal puts, which write no row.
+    /// Updates entries with the revisions of their latest unchanged-value puts, which do not rewrite the entry's row.
     fileprivate mutating func correct(by batches: [KeptBatch]) {
         struct Place: Hashable {
             let namespace: Namespace

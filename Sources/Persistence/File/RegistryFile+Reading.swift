@@ -1,23 +1,25 @@
 import Basics
 import RegistryStore
 
-/// What a file held.
+/// The contents read from a database file.
 struct FileReading: Sendable {
     var content = KeptContent()
     var facts = KeptFacts()
-    /// How the content came to be; nil when that is not known, as in files of the first format.
+    /// The changes that led to `content`, or nil if they are unknown, as in format 1.
     var history: KeptHistory?
-    /// Of doors, by key.
+    /// Per-key metadata stored by the APIs.
     var notes: [[UInt8]: [UInt8]] = [:]
-    /// What could not be read, for people; empty when the file is sound.
+    /// Human-readable descriptions of the damage found. Empty if the file is intact.
     var problems: [String] = []
 }
 
 extension SQLiteDatabase {
-    /// Reads everything that can be read. What is damaged is left out and told of; what is wrong otherwise (the disk
-    /// gives an error, somebody has locked the file) is thrown.
+    /// Reads as much of the registry as possible.
     ///
-    /// - Parameter reader: that of the registry which will have it.
+    /// Damaged data is skipped and reported in `problems`. Other errors, such as I/O errors or a locked file, are
+    /// thrown.
+    ///
+    /// - Parameter reader: The value reader of the registry that will load the entries.
     func readRegistry(for reader: ValueReader? = nil) throws(SQLiteError) -> FileReading {
         var reading = FileReading()
         try reading.attempt("metadata") { (reading) throws(SQLiteError) in try readFacts(&reading) }
@@ -73,11 +75,13 @@ extension SQLiteDatabase {
         let key: [UInt8]
     }
 
-    /// Entries from which on it pays to read them on two threads.
+    /// The minimum number of entries for which reading on two threads is faster.
     static let longCount: Int64 = 2_000
 
-    /// Reads many entries from both ends at once, by connections of their own. False when there are few, and when
-    /// anything is wrong with them: `readEntries` finds out what.
+    /// Reads the entries from both ends of the table in parallel, on two separate connections.
+    ///
+    /// Returns false if the table is small or anything is wrong with it. The caller then uses `readEntries`, which
+    /// diagnoses the damage.
     private func readBothEnds(_ reading: inout FileReading, _ reader: ValueReader?) -> Bool {
         guard let count = try? integer("SELECT count(*) FROM entries"), count >= Self.longCount else { return false }
         let reader = reader.map { SharedReader($0) }
@@ -88,7 +92,7 @@ extension SQLiteDatabase {
         guard var rest = last.take(), var content = first else { return false }
         if let last = content.entries.last, let next = rest.entries.last, !last.precedes(next) { return false }
         if let last = content.tombstones.last, let next = rest.tombstones.last, !last.precedes(next) { return false }
-        // Moved one by one, they are not looked at.
+        // Popping moves each entry, which avoids the cost of copying it.
         while let entry = rest.entries.popLast() { content.entries.append(entry) }
         content.tombstones += rest.tombstones.reversed()
         reading.content.entries = content.entries
@@ -96,7 +100,8 @@ extension SQLiteDatabase {
         return true
     }
 
-    /// So many rows from one end, in the order in which they are read; nil when anything is wrong with them.
+    /// Reads `count` rows from one end of the table and returns them in reading order, or nil if any is damaged or out
+    /// of order.
     private static func read(
         _ path: String, fromEnd: Bool, _ count: Int, room: Int, _ reader: SharedReader?
     ) -> KeptContent? {
@@ -116,7 +121,7 @@ extension SQLiteDatabase {
         return isSound ? reading.content : nil
     }
 
-    /// Reads the entries in key order; where a page is damaged, from the other end up to that page as well.
+    /// Reads the entries in key order. If a page is damaged, also reads backwards from the end to that page.
     private func readEntries(_ reading: inout FileReading) throws(SQLiteError) {
         var seen: Place?
         var changed = 0
@@ -147,7 +152,7 @@ extension SQLiteDatabase {
 
     private func forEachRow(_ order: String, _ body: (Row, Bool) -> Bool) throws(SQLiteError) {
         let hasRevisions = try format >= 2
-        // By place, not by name: where the damage is in a column's name, the rows are as they were written.
+        // Select columns by position, so that the rows are still readable if a column name is corrupt.
         let statement = try SQLiteStatement(self, "SELECT * FROM entries \(order)")
         while try statement.step() {
             let row = Row(
@@ -185,8 +190,8 @@ extension SQLiteDatabase {
         try readTenants(of: &reading.content.leases)
     }
 
-    /// Whose leases are, where that is not the default tenant. What does not fit its lease was left by a version that
-    /// knew no tenants.
+    /// Reads the namespaces of leases outside the default namespace. A row whose checksum does not match its lease is
+    /// ignored: an older version without tenants left it behind.
     private func readTenants(of leases: inout [KeptLease]) throws(SQLiteError) {
         guard try integer("SELECT count(*) FROM sqlite_master WHERE name = 'lease_tenants'") == 1 else { return }
         let statement = try SQLiteStatement(self, "SELECT id, tenant, checksum FROM lease_tenants")
@@ -233,7 +238,7 @@ extension SQLiteDatabase {
 }
 
 extension FileReading {
-    /// Reads a part, and goes on when it is damaged.
+    /// Runs `body`, and records damage as a problem instead of throwing.
     fileprivate mutating func attempt(
         _ part: String, _ body: (inout FileReading) throws(SQLiteError) -> Void
     ) throws(SQLiteError) {
@@ -245,7 +250,7 @@ extension FileReading {
         }
     }
 
-    /// False when the row is damaged and left out.
+    /// Adds a row to the content. Returns false if the row is damaged and was skipped.
     fileprivate mutating func add(_ row: Row, isSound: Bool, _ reader: SharedReader? = nil) -> Bool {
         guard isSound, let meaning = row.meaning(for: reader, beside: content.entries.last) else { return false }
         switch meaning {
@@ -255,13 +260,13 @@ extension FileReading {
         return true
     }
 
-    /// False when some rows were read twice, and others not at all.
+    /// Whether the rows are in strict key order. If not, some rows were read twice and others were missed.
     fileprivate var isInOrder: Bool {
         zip(content.entries, content.entries.dropFirst()).allSatisfy { $0.precedes($1) }
             && zip(content.tombstones, content.tombstones.dropFirst()).allSatisfy { $0.precedes($1) }
     }
 
-    /// The same of the row that came last, when all before it are in order.
+    /// Returns whether the row added last is in order, given that all earlier rows are.
     fileprivate func isLastInOrder(fromEnd: Bool) -> Bool {
         func isInOrder<Kept>(_ all: [Kept], _ precedes: (Kept, Kept) -> Bool) -> Bool {
             guard all.count > 1 else { return true }
@@ -271,7 +276,7 @@ extension FileReading {
         return isInOrder(content.entries) { $0.precedes($1) } && isInOrder(content.tombstones) { $0.precedes($1) }
     }
 
-    /// Rows on a page that two others point at were read twice.
+    /// Removes duplicates, which occur when two corrupt pointers lead to the same page.
     fileprivate mutating func dropRepeated() {
         var seen: Set<[UInt8]> = []
         func isNew(_ namespace: Namespace, _ key: [UInt8]) -> Bool {

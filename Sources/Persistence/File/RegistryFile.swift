@@ -1,14 +1,15 @@
 package import RegistryStore
 
-/// What a file says beside the content of the registry.
+/// The metadata that the database stores in its `facts` table.
 package struct KeptFacts: Hashable, Sendable {
-    /// The greatest revision number that clients may have been shown; 0 for none.
+    /// The highest revision that clients may have seen, or 0 if there is none.
     package var reserved: Int64 = 0
-    /// The name of the node whose leases without a home these are; nil in a new file.
+    /// The name of the node that wrote the file, which owns every lease stored without an owner. Nil in a new file.
     package var node: String?
-    /// Where keys of services lie: a file of another place is kept, but means something else.
+    /// The key prefix and domain under which services are stored. A file with a different layout is still loaded, but
+    /// its keys then have a different meaning.
     package var layout: String?
-    /// The row of revisions.
+    /// The ranges of revision numbers that have been used.
     package var stretches: [RevisionStretch] = []
 
     package init(reserved: Int64 = 0, node: String? = nil, layout: String? = nil) {
@@ -18,20 +19,17 @@ package struct KeptFacts: Hashable, Sendable {
     }
 }
 
-/// The registry as an SQLite file, for one owner. Every group is one transaction.
+/// Writes the registry to an SQLite database, one transaction per group of changes. It must have a single owner.
 struct RegistryFile: Sendable {
-    /// "regd": the mark by which SQLite files of this program are known.
+    /// The SQLite application ID that identifies regdns databases: "regd" in ASCII.
     static let applicationID: Int64 = 0x7265_6764
-    /// The format that this program writes.
+    /// The file format version that this program writes.
     ///
-    /// | format | what is new |
-    /// |---|---|
-    /// | 1 | |
-    /// | 2 | entries have their revisions; how they came to be is in `history`; doors have `notes` |
+    /// Format 2 added the revisions of entries, the `history` table and the `notes` table to format 1.
     static let schemaVersion: Int64 = 2
-    /// What a change costs in the log at least.
+    /// The SQLite page size, which is the minimum that a change adds to the WAL.
     private static let pageBytes = 4_096
-    /// Milliseconds that the time of the last sync may be behind.
+    /// How far, in milliseconds, the persisted time of the last cluster sync may lag behind.
     private static let syncedPause: Int64 = 600_000
 
     let database: SQLiteDatabase
@@ -51,23 +49,22 @@ struct RegistryFile: Sendable {
     private let dropNote: SQLiteStatement
     private let repeatedWrites: RepeatedWriteTable
     private(set) var history: HistoryTable
-    /// As the file has them.
+    /// The metadata as currently stored in the file.
     private(set) var facts: KeptFacts
     private var contextOrigins: [UInt64: CausalContext.Origin] = [:]
     private var floors: [UInt64: UInt64] = [:]
     private var clock: KeptClock?
     private(set) var rowsWritten = 0
-    /// Bytes that the log has grown by since it was last copied into the file, as far as that was possible: an
-    /// estimate.
+    /// The estimated growth of the WAL since the last checkpoint, in bytes.
     private(set) var logGrowth = 0
-    /// Bytes of the log as they were then.
+    /// The size of the WAL at the last checkpoint, in bytes.
     private(set) var logBytes = 0
 
     private static let notesSchema = """
         CREATE TABLE notes(key BLOB PRIMARY KEY, value BLOB NOT NULL, checksum INTEGER NOT NULL) WITHOUT ROWID;
         """
 
-    /// Leases of other tenants than the default one. Versions that do not know the table leave it alone.
+    /// The namespaces of leases outside the default namespace. Older versions ignore this table.
     private static let tenantsSchema = """
         CREATE TABLE IF NOT EXISTS lease_tenants(id INTEGER PRIMARY KEY, tenant TEXT NOT NULL,
           checksum INTEGER NOT NULL);
@@ -92,7 +89,7 @@ struct RegistryFile: Sendable {
         PRAGMA user_version = \(schemaVersion);
         """
 
-    /// Brings a file of an older format to that of now, at once or not at all.
+    /// Upgrades a file from an older format to the current one, atomically.
     static func upgrade(_ database: SQLiteDatabase) throws(SQLiteError) {
         try database.execute(tenantsSchema + RepeatedWriteTable.schema)
         guard try database.integer("PRAGMA user_version") == 1 else { return }
@@ -114,10 +111,10 @@ struct RegistryFile: Sendable {
         }
     }
 
-    /// Makes a file with this content, whole and on the disk when the call returns.
+    /// Creates a database with the given content. It is complete and synced when the call returns.
     static func create(path: String, content: KeptContent, facts: KeptFacts) throws(SQLiteError) {
         let database = try SQLiteDatabase(path: path, creating: true)
-        // The file is nobody's yet: no log beside it, and the disk is waited for.
+        // Use a rollback journal and a full sync, so that the result is one durable file with no WAL.
         try database.execute("PRAGMA journal_mode = DELETE; PRAGMA synchronous = FULL; BEGIN IMMEDIATE;")
         try database.execute(schema)
         var file = try RegistryFile(database: database, facts: KeptFacts())
@@ -126,7 +123,7 @@ struct RegistryFile: Sendable {
         try database.execute("COMMIT")
     }
 
-    /// - Parameter facts: as the file has them.
+    /// - Parameter facts: The metadata currently stored in the file.
     init(database: SQLiteDatabase, facts: KeptFacts) throws(SQLiteError) {
         self.database = database
         self.facts = facts
@@ -154,11 +151,11 @@ struct RegistryFile: Sendable {
         history = try HistoryTable(database)
     }
 
-    /// Makes ready for groups.
+    /// Switches the database to WAL mode for group commits.
     ///
-    /// - Parameter syncsAlways: whether a group is on the disk when it is written, or only with the system.
+    /// - Parameter syncsAlways: Whether each commit is synced to disk, or only written to the page cache.
     func prepareForGroups(syncsAlways: Bool) throws(SQLiteError) {
-        // The log is copied into the file by the keeper, when nobody waits.
+        // Automatic checkpoints are off: `RegistryKeeper` checkpoints after it has notified the waiting clients.
         try database.execute(
             """
             PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 67108864;
@@ -166,17 +163,17 @@ struct RegistryFile: Sendable {
             """)
     }
 
-    /// Has the changes written anew: those of the file may be of another registry.
+    /// Makes the next write replace the stored history, which may belong to a different registry.
     mutating func forgetHistory() { history.forget() }
 
     // MARK: Writing
 
-    /// Writes a group as one transaction; on an error nothing of it is written.
+    /// Writes a group in one transaction. If it throws, nothing was written.
     ///
     /// - Parameters:
-    ///   - changes: those through the group's revision that the file does not have.
-    ///   - notes: those of doors, by key.
-    ///   - entries: gives entries as they are now, unless they were put after the revision named.
+    ///   - changes: The history up to the group's revision that is not yet in the file.
+    ///   - notes: Per-key metadata from the APIs. A nil value deletes the note.
+    ///   - entries: Looks up the current state of entries, omitting those modified after the given revision.
     mutating func write(
         _ group: KeptGroup, facts: KeptFacts, changes: [ChangesToKeep], notes: [[UInt8]: [UInt8]?],
         entries: ([HistoryTable.Told]) -> [EntryNote]
@@ -201,25 +198,26 @@ struct RegistryFile: Sendable {
             try commit.run()
         } catch {
             (self.facts, contextOrigins, floors, clock, history) = before
-            // Some errors have rolled it back already; what this one says adds nothing to the first.
+            // Some errors have already rolled the transaction back. A rollback error adds nothing to the original one.
             if database.isInTransaction { try? database.execute("ROLLBACK") }
             throw error
         }
     }
 
-    /// Whether a group or the facts hold anything that the file does not.
+    /// Returns whether the group or the metadata contains anything that is not yet in the file.
     func needs(_ group: KeptGroup, _ facts: KeptFacts) -> Bool {
         group.isWhole || group.changeCount > 0 || facts != self.facts || group.context.origins != contextOrigins
             || group.floors != floors || hasOldSync(group)
     }
 
-    /// Whether the file takes the node for alone for much longer than it is.
+    /// Returns whether the persisted time of the last cluster sync is so old that a restart would overestimate how long
+    /// the node was isolated.
     private func hasOldSync(_ group: KeptGroup) -> Bool {
         guard let synced = group.clock.syncedAt else { return false }
         return synced &- (clock?.syncedAt ?? 0) >= Self.syncedPause
     }
 
-    /// Copies the log into the file as far as readers let it. With `truncating` the log is empty afterwards.
+    /// Checkpoints as much of the WAL as readers allow. With `truncating`, the WAL is empty afterwards.
     mutating func shortenLog(truncating: Bool) throws(SQLiteError) {
         logBytes = try database.checkpoint(truncating: truncating) * Self.pageBytes
         logGrowth = 0
@@ -262,7 +260,7 @@ struct RegistryFile: Sendable {
         let key: [UInt8]
     }
 
-    /// What a group says of a key at last.
+    /// The final state of a key within a group.
     private struct LastWord {
         var note: EntryNote?
         var tombstone: Tombstone?
@@ -270,7 +268,7 @@ struct RegistryFile: Sendable {
 
     private mutating func putWords(_ group: KeptGroup) throws(SQLiteError) {
         if group.notes.count + group.tombstones.count == 1 {
-            // No other word can be about the same key.
+            // A single change needs no deduplication.
             return try put(LastWord(note: group.notes.first, tombstone: group.tombstones.first), group.now)
         }
         var words: [Place: LastWord] = [:]
@@ -294,7 +292,7 @@ struct RegistryFile: Sendable {
                         namespace: tombstone.namespace, key: tombstone.key, version: tombstone.version,
                         removedAt: now.unix &- age, wasLeased: tombstone.wasLeased)))
         }
-        // Gone without a trace.
+        // The entry was removed without a tombstone.
         if let entry = word.note?.entry { try drop(entry.namespace, entry.key) }
     }
 
@@ -394,11 +392,12 @@ struct RegistryFile: Sendable {
         return sum.value
     }
 
-    // MARK: Origins and facts
+    // MARK: Origins and metadata
 
     private mutating func putOrigins(_ group: KeptGroup) throws(SQLiteError) {
         let origins = group.context.origins
-        // Equal storage is seen at once, so that this costs nothing while nothing is taken over from others.
+        // Dictionaries that share storage compare in O(1), so this is free while nothing is replicated from other
+        // nodes.
         guard origins != contextOrigins || group.floors != floors else { return }
         for origin in Set(origins.keys).union(group.floors.keys).sorted() {
             guard origins[origin] != contextOrigins[origin] || group.floors[origin] != floors[origin] else { continue }
@@ -453,13 +452,13 @@ struct RegistryFile: Sendable {
     }
 }
 
-/// What is known of an origin as text: `first-last` for each gap.
+/// Encodes the sequence gaps of an origin as comma-separated `first-last` pairs.
 enum OriginText {
     static func text(of gaps: [ClosedRange<UInt64>]) -> String {
         gaps.map { "\($0.lowerBound)-\($0.upperBound)" }.joined(separator: ",")
     }
 
-    /// Nil when the text is none of these.
+    /// Parses the gaps, or returns nil if the text is malformed.
     static func gaps(_ text: String) -> [ClosedRange<UInt64>]? {
         var gaps: [ClosedRange<UInt64>] = []
         for part in text.split(separator: ",") {

@@ -1,22 +1,22 @@
 import Basics
 import RegistryStore
 
-/// One row of the table `entries`: an entry or the tombstone of one.
+/// One row of the `entries` table: an entry or a tombstone.
 struct Row: Hashable, Sendable {
-    /// What `flags` says.
+    /// The bits of `flags`.
     enum Flag {
-        /// The value is a registration's form, not the bytes of an etcd door.
+        /// The value is an encoded registration rather than raw bytes from an etcd API.
         static let registration: Int64 = 1
-        /// The lease is of this entry alone; `length` is its own.
+        /// The lease belongs to this entry alone, and `length` is its duration.
         static let ownLease: Int64 = 2
         static let suspended: Int64 = 4
-        /// Of a tombstone: the entry had a lease.
+        /// In a tombstone: the deleted entry had a lease.
         static let wasLeased: Int64 = 8
     }
 
     var namespace: String
     var key: [UInt8]
-    /// `OperationKind`.
+    /// The raw value of the `OperationKind`.
     var kind: Int64
     var flags: Int64 = 0
     /// Nil in a tombstone.
@@ -24,15 +24,15 @@ struct Row: Hashable, Sendable {
     var hlc: UInt64
     var origin: UInt64
     var sequence: UInt64
-    /// Unix milliseconds of the registration or the removal.
+    /// The time of registration or removal, in Unix milliseconds.
     var time: Int64
-    /// 0 for none.
+    /// The lease ID, or 0 if there is no lease.
     var lease: Int64 = 0
-    /// Milliseconds of a lease of the entry alone.
+    /// The duration of the entry's own lease, in milliseconds.
     var length: Int64 = 0
-    /// The node that counts that lease; nil for this one.
+    /// The node that owns the entry's own lease, or nil for this node.
     var home: String?
-    /// Nil in a tombstone, and in rows of the first format.
+    /// Nil in tombstones and in rows written in format 1.
     var revisions: EntryRevisions?
 
     init(
@@ -84,15 +84,15 @@ struct Row: Hashable, Sendable {
         time = tombstone.removedAt
     }
 
-    /// What a row means.
+    /// A decoded row.
     enum Meaning: Hashable, Sendable {
         case entry(KeptEntry)
         case tombstone(KeptTombstone)
     }
 
-    /// Nil when the row was not written by this program.
+    /// Decodes the row, or returns nil if it is invalid.
     ///
-    /// - Parameters: as those of `KeptEntry`.
+    /// The parameters are passed on to the initializers of `KeptEntry`.
     func meaning(for reader: SharedReader?, beside previous: KeptEntry?) -> Meaning? {
         guard let kind = UInt8(exactly: kind).flatMap({ OperationKind(rawValue: $0) }), !key.isEmpty else { return nil }
         let version = Version(hlc: hlc, kind: kind, origin: origin, sequence: sequence)
@@ -108,7 +108,7 @@ struct Row: Hashable, Sendable {
             KeptLease(id: $0, milliseconds: length, isShared: false, isSuspended: has(Flag.suspended), home: home)
         }
         let space = Namespace(text: namespace)
-        // Most are like the one before.
+        // Fast path: most registrations are nearly identical to the previous row's.
         if reader != nil, has(Flag.registration), let previous, previous.namespace == space, let revisions,
             let bytes = RegistrationBytes.reader(of: value),
             let entry = KeptEntry(
@@ -131,7 +131,7 @@ struct Row: Hashable, Sendable {
 
     private func has(_ flag: Int64) -> Bool { flags & flag != 0 }
 
-    /// Tells a row whose bytes have changed on the disk from the one that was written.
+    /// A checksum of all fields, which detects corruption on disk.
     var checksum: Int64 {
         var sum = Checksum()
         sum.add(namespace)
@@ -155,7 +155,7 @@ struct Row: Hashable, Sendable {
     }
 }
 
-/// A hash over fields, each with its length.
+/// An FNV-1a hash over a sequence of length-prefixed fields.
 struct Checksum {
     private var hash = FNV1a()
 

@@ -1,17 +1,17 @@
 import Basics
 import CSQLite
 
-// The only file that calls SQLite.
+// This is the only file that calls SQLite.
 //
-// SAFETY, for all of it:
-// - `@unchecked Sendable`: the connection is opened with SQLITE_OPEN_FULLMUTEX, with which SQLite lets any thread call
-//   it and its statements. That the calls of a statement belong together its owner sees to, by a lock of its own. Who
-//   opens one for itself alone (`isShared: false`) uses it and frees it on one thread.
-// - `handle` of a connection or a statement is valid from `init` to `deinit`. A statement holds its connection, which
-//   hence is closed after all of its statements.
-// - Bytes handed to `bind` are copied by SQLite (SQLITE_TRANSIENT) before the call returns.
-// - Bytes got from a column are copied before the next call on the statement, as sqlite3_column_blob demands, and
-//   their count is asked after their address, in the order that SQLite documents.
+// SAFETY (whole file):
+// - `@unchecked Sendable`: connections are opened with SQLITE_OPEN_FULLMUTEX, so any thread may use them and their
+//   statements. The owner of a statement uses its own lock to keep a sequence of calls together. A connection opened
+//   with `isShared: false` must be used and released on one thread.
+// - The `handle` of a connection or statement is valid from `init` to `deinit`. A statement retains its connection, so
+//   the connection is closed after all its statements.
+// - SQLite copies the bytes passed to `bind` (SQLITE_TRANSIENT) before the call returns.
+// - Column data is copied before the next call on the statement, and its length is read after its address, as
+//   sqlite3_column_blob requires.
 
 /// A connection to an SQLite file.
 @safe final class SQLiteDatabase: @unchecked Sendable {
@@ -20,7 +20,7 @@ import CSQLite
     /// Whether other connections must not open the file while this one is open.
     let isExclusive: Bool
 
-    /// Opens a file, and makes it when it must not exist yet.
+    /// Opens a database. If `creating` is true, a missing file is created.
     convenience init(path: String, creating: Bool, isShared: Bool = true) throws(SQLiteError) {
         let mode = SQLITE_OPEN_READWRITE | (isShared ? SQLITE_OPEN_FULLMUTEX : SQLITE_OPEN_NOMUTEX)
         try self.init(path: path, name: path, flags: creating ? mode | SQLITE_OPEN_CREATE : mode, isExclusive: false)
@@ -59,7 +59,7 @@ import CSQLite
 
     deinit { unsafe sqlite3_close_v2(handle) }
 
-    /// Runs statements that give no rows.
+    /// Executes SQL that returns no rows.
     func execute(_ sql: String) throws(SQLiteError) {
         let code = unsafe sqlite3_exec(handle, sql, nil, nil, nil)
         guard code == SQLITE_OK else { throw unsafe Self.error(code, handle) }
@@ -71,10 +71,10 @@ import CSQLite
         return try statement.step() ? statement.integer(0) : nil
     }
 
-    /// Copies what the log has into the file as far as readers let it. Gives the pages that the log is long.
+    /// Checkpoints as much of the WAL as readers allow, and returns the size of the WAL in pages.
     ///
-    /// - Throws: `busy` when that is not what was done: somebody else is copying, or, with `truncating`, somebody reads
-    ///   from the log, so that it does not begin anew.
+    /// - Throws: A `busy` error if another process is checkpointing or, with `truncating`, if a reader prevents the WAL
+    ///   from being reset.
     func checkpoint(truncating: Bool) throws(SQLiteError) -> Int {
         let mode = truncating ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_PASSIVE
         var pages: Int32 = 0
@@ -133,7 +133,7 @@ import CSQLite
 
     func bindNull(_ place: Int32) throws(SQLiteError) { try check(unsafe sqlite3_bind_null(handle, place)) }
 
-    /// Goes on to the next row; false when there is none.
+    /// Advances to the next row. Returns false if there is none.
     func step() throws(SQLiteError) -> Bool {
         let code = unsafe sqlite3_step(handle)
         if code == SQLITE_ROW { return true }
@@ -141,7 +141,7 @@ import CSQLite
         return false
     }
 
-    /// Runs a statement without rows, and makes it ready for its next parameters.
+    /// Executes a statement that returns no rows, and resets it.
     func run() throws(SQLiteError) {
         defer { reset() }
         _ = try step()
@@ -149,7 +149,7 @@ import CSQLite
 
     /// Makes the statement ready to be run again.
     func reset() {
-        // What it returns is the error of the last step, which was thrown there.
+        // The result only repeats the error of the last step, which was already thrown.
         _ = unsafe sqlite3_reset(handle)
     }
 

@@ -1,15 +1,14 @@
-/// A call of SQLite that failed.
+/// An error returned by SQLite.
 struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The extended result code (sqlite.org/rescode.html).
     let code: Int32
     let message: String
 
     enum Kind: Sendable {
-        /// The file is no database, or is damaged. SQLite has a code for what it notices itself; that a table or a
-        /// column is not there (SQLITE_ERROR) says the same, since all statements are written for the tables of this
-        /// file.
+        /// The file is corrupt or is not a database. A missing table or column (SQLITE_ERROR) also counts, because all
+        /// statements are written for the known schema.
         case damaged
-        /// There is no room on the disk.
+        /// The disk is full.
         case full
         /// Another process has locked the file.
         case busy
@@ -32,12 +31,12 @@ struct SQLiteError: Error, Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The disk has refused what the system had taken (SQLITE_IOERR_FSYNC, SQLITE_IOERR_DIR_FSYNC).
+    /// Whether a sync failed (SQLITE_IOERR_FSYNC or SQLITE_IOERR_DIR_FSYNC).
     var isUnsynced: Bool { code == 1034 || code == 1290 }
 
     static let diskFull = SQLiteError(code: 13, message: "database or disk is full")
 
-    /// What was read is not what was written.
+    /// Returns an SQLITE_CORRUPT error for damage that regdns detected itself.
     static func damaged(_ message: String) -> SQLiteError { SQLiteError(code: 11, message: message) }
 
     var description: String {

@@ -1,7 +1,7 @@
-/// Keys by the time at which they are to be looked at. One that is in it is not put there again for a later time, but
-/// when its own has come.
+/// Keys grouped into time buckets by deadline. Adding a scheduled key with a later deadline does nothing, so the caller
+/// adds it again when the earlier deadline fires.
 struct DeadlineBuckets {
-    /// In milliseconds.
+    /// The width of a bucket in milliseconds.
     private static let width: Int64 = 64
     private var buckets: [Int64: [[UInt8]]] = [:]
     private var places: [[UInt8]: Int64] = [:]
@@ -16,12 +16,12 @@ struct DeadlineBuckets {
         buckets[bucket, default: []].append(key)
     }
 
-    /// Those whose time is over; they are not in it any more.
+    /// Removes and returns the keys that are due.
     mutating func take(now: Int64) -> [[UInt8]] {
         let end = now / Self.width
         guard next < end else { return [] }
         defer { next = end }
-        // After a long pause there are more times than buckets.
+        // After a long pause, scanning the existing buckets is cheaper than stepping through the elapsed time.
         let isShort = next >= end - Int64(buckets.count)
         let due = isShort ? Array(next..<end) : buckets.keys.filter { $0 < end }
         return due.flatMap { bucket in

@@ -1,28 +1,29 @@
 import RESP
 import Synchronization
 
-/// Keys that Redis said were written or have gone, until somebody looks at them. When there are more than it holds, all
-/// keys are to be read.
+/// The keys that keyspace events have reported as written or removed, until the follower reads them. An overflow
+/// triggers a full scan.
 final class Hints: Sendable {
     private struct State {
         var keys: Set<[UInt8]> = []
         var isOverflowing = false
-        /// Keys were written, and Redis told.
+        /// Whether a `set` event has arrived.
         var hasNews = false
     }
 
     private let state = Mutex(State())
     private static let keysMax = 20_000
 
-    /// The events that matter; renewals come as `set`.
+    /// The events to subscribe to. Renewals arrive as `set`.
     private static let events = ["set", "del", "expired", "evicted"]
 
-    /// Asks for the events of a database; they come when it is set up to tell them (`notify-keyspace-events`).
+    /// Returns the command that subscribes to a database's events. Redis sends them only if `notify-keyspace-events` is
+    /// configured.
     static func subscription(database: Int) -> RESPCommand {
         RESPCommand("SUBSCRIBE " + events.map { "__keyevent@\(database)__:\($0)" }.joined(separator: " "))
     }
 
-    /// Takes a message: its kind, the channel, the key. False when it tells of no instance.
+    /// Records a pub/sub message (kind, channel, key). Returns false if it is not about a registry key.
     func take(_ message: RESPValue) -> Bool {
         guard let parts = message.elements, parts.count == 3, parts[0].string == "message", let key = parts[2].octets,
             RedisKey(key) != nil
@@ -35,7 +36,7 @@ final class Hints: Sendable {
         return true
     }
 
-    /// Whether Redis has told of keys that were written, since this was asked last.
+    /// Returns whether a `set` event has arrived since the last call.
     func takeHasNews() -> Bool {
         state.withLock { state in
             defer { state.hasNews = false }
@@ -43,10 +44,10 @@ final class Hints: Sendable {
         }
     }
 
-    /// Forgets all, for another connection.
+    /// Clears all state, for a new connection.
     func reset() { state.withLock { $0 = State() } }
 
-    /// All keys so far; nil when there were too many.
+    /// Removes and returns the recorded keys, or nil after an overflow.
     func takeAll() -> [[UInt8]]? {
         state.withLock { state in
             defer { (state.keys, state.isOverflowing) = ([], false) }

@@ -3,17 +3,17 @@ import RESP
 import RegistryStore
 import Synchronization
 
-/// What is known of the instances in Redis, and the one place that brings it into the registry.
+/// Tracks the instances in Redis and applies them to the registry. Nothing else modifies the mirrored keys.
 ///
-/// Answers may be taken in another order than the server gave them. Each carries the serial of its question, and what
-/// is older than the last word on a key is passed over.
+/// Replies may be processed in a different order than the server sent them. Each carries the serial of its request, and
+/// one that is older than the latest reply for a key is ignored.
 final class InstanceTable: Sendable {
-    /// What Redis said of one key.
+    /// The state of one key as read from Redis.
     struct Reading {
         let key: [UInt8]
-        /// Nil when there is none.
+        /// Nil if the key does not exist.
         let value: [UInt8]?
-        /// Milliseconds until Redis deletes it; nil: never.
+        /// The milliseconds until the key expires, or nil if it has no expiry.
         let remaining: Int64?
 
         init(key: [UInt8], value: [UInt8]?, remaining: Int64?) {
@@ -22,9 +22,9 @@ final class InstanceTable: Sendable {
             self.remaining = remaining
         }
 
-        /// - Parameter lifetime: the answer to `PTTL`: -1 for what stays, -2 for what has gone since.
+        /// - Parameter lifetime: The `PTTL` reply: -1 for no expiry, or -2 if the key has since been removed.
         init(key: [UInt8], value: RESPValue?, lifetime: RESPValue?) {
-            // Bounded, so that times can be added to it.
+            // Clamp the value so that adding it to a time cannot overflow.
             let remaining = min(lifetime?.number ?? -1, 1 << 53)
             self.init(
                 key: key, value: remaining == -2 ? nil : value?.octets, remaining: remaining >= 0 ? remaining : nil)
@@ -32,29 +32,29 @@ final class InstanceTable: Sendable {
     }
 
     private struct Row {
-        /// In the registry; nil when the value is no instance.
+        /// The entry's location in the registry, or nil if the value is not usable.
         var place: (namespace: Namespace, key: [UInt8])?
         var lease: Lease?
-        /// Of the value.
+        /// The hash of the value.
         var hash: UInt64
-        /// Of the question that was answered last.
+        /// The serial of the latest reply for this key.
         var serial: UInt64
-        /// When its time is over, in monotonic milliseconds.
+        /// The expiry time in monotonic milliseconds.
         var deadline = Int64.max
     }
 
     private struct Lease {
         let id: LeaseID
         let milliseconds: Int64
-        /// Unix milliseconds of the last renewal, when it does not run.
+        /// For a suspended lease, the time of its last renewal in Unix milliseconds.
         let suspendedSince: Int64?
     }
 
     private struct State {
         var rows: [[UInt8]: Row] = [:]
-        /// Keys that went, with the serial of the word on that, until no older question can be open.
+        /// Removed keys with the serial of the reply that reported it, retained until no older request can be pending.
         var gone: [[UInt8]: UInt64] = [:]
-        /// What older questions say of keys without a row is passed over: more keys have gone than are remembered.
+        /// Replies up to this serial are ignored for keys without a row, because `gone` overflowed and was cleared.
         var forgotten: UInt64 = 0
         var deadlines = DeadlineBuckets()
         var lastLease: Int64 = 0
@@ -67,7 +67,7 @@ final class InstanceTable: Sendable {
     private let state = Mutex(State())
 
     private static let goneMax = 100_000
-    /// Milliseconds by which two answers may differ on the end of one lease.
+    /// The difference, in milliseconds, below which two readings of a deadline are considered equal.
     private static let tolerance: Int64 = 20
 
     init(registry: Registry, clock: RegistryClock, address: @escaping StoredInstance.Address) {
@@ -76,23 +76,23 @@ final class InstanceTable: Sendable {
         self.address = address
     }
 
-    /// Values that the registry had no room for.
+    /// The number of values that the registry had no room for.
     var refused: Int { state.withLock { $0.refused } }
 
-    /// Begins a history that is none of an earlier process: revisions count from the time.
+    /// Starts a new revision history at the current time, so that it does not overlap an earlier process's.
     func begin() { registry.mirror([], revision: clock.unixMilliseconds(), restarts: true) }
 
-    // MARK: Answers
+    // MARK: Applying replies
 
     /// Changes that become one batch of the registry.
     private struct News {
         let revision: Int64
         var spaces: [Namespace: [MirrorChange]] = [:]
-        /// Leases with what is left of them, to be told once their entries are there.
+        /// Leases with their remaining time, to be set after their entries are in the registry.
         var leases: [(Lease, remaining: Int64)] = []
     }
 
-    /// Takes over answers to a question of this serial. The registry shows them when this returns.
+    /// Applies the replies to the request with this serial. The registry shows them when this returns.
     @discardableResult
     func take(_ readings: [Reading], serial: UInt64) -> Receipt {
         state.withLock { state in
@@ -108,7 +108,7 @@ final class InstanceTable: Sendable {
                     if let row = state.rows.removeValue(forKey: reading.key) { remove(row, reading.key, &news) }
                 }
             }
-            // Once the whole answer is taken: its own keys are not to be passed over.
+            // Prune only after the whole reply is applied, so that its own keys are not ignored.
             if state.gone.count > Self.goneMax, let last = state.gone.values.max() {
                 (state.gone, state.forgotten) = ([:], max(last, state.forgotten))
             }
@@ -135,7 +135,7 @@ final class InstanceTable: Sendable {
             row.hash = hash
             replace(&row, by: value, reading, &state, &news)
         }
-        // Without an expiry although it has a lease: Amalgam8 sets that by a second command, which may not have come.
+        // Assume the full lease if there is no expiry yet, because Amalgam8 sets it with a second command.
         let assumed = row.lease.flatMap { $0.suspendedSince == nil ? $0.milliseconds : nil }
         let deadline = (reading.remaining ?? assumed).map { now.monotonic + $0 } ?? .max
         let isRenewed = reading.remaining != nil && abs(deadline - row.deadline) > Self.tolerance
@@ -147,7 +147,7 @@ final class InstanceTable: Sendable {
         state.deadlines.add(reading.key, at: deadline)
     }
 
-    /// Makes a row what a value says that was not there before.
+    /// Updates a row for a new or changed value.
     private func replace(
         _ row: inout Row, by value: [UInt8], _ reading: Reading, _ state: inout State, _ news: inout News
     ) {
@@ -168,7 +168,7 @@ final class InstanceTable: Sendable {
         row.place = (key.namespace, content.key)
         row.lease = content.instance.flatMap { lease(of: $0, reading.remaining, &state, over: row.lease) }
         let previous = registry.entry(namespace: key.namespace, key: content.key)
-        // A renewal is no news.
+        // A renewal alone is not a change.
         if let previous, previous.lease == row.lease?.id, registry.value(of: previous) == content.value { return }
         let mirrored = MirroredValue(
             key: content.key, value: content.value, lease: row.lease?.id,
@@ -177,7 +177,7 @@ final class InstanceTable: Sendable {
         news.spaces[key.namespace, default: []].append(.put(mirrored))
     }
 
-    /// What the registry has of a value in Redis.
+    /// The registry's representation of a Redis value.
     private struct Content {
         let key: [UInt8]
         let value: [UInt8]
@@ -224,9 +224,9 @@ final class InstanceTable: Sendable {
         }
     }
 
-    // MARK: What to look at
+    // MARK: Keys to read again
 
-    /// Keys whose time is over; Redis says whether they have been renewed.
+    /// Returns the keys whose deadline has passed. Only Redis knows whether they were renewed.
     func due() -> [[UInt8]] {
         state.withLock { state in
             let now = clock.monotonicMilliseconds()
@@ -239,7 +239,7 @@ final class InstanceTable: Sendable {
         }
     }
 
-    /// Keys of which nothing was said since a question: a list that began then did not have them.
+    /// Returns the keys with no reply since `serial`, which a scan that started then did not return.
     func keys(olderThan serial: UInt64) -> [[UInt8]] {
         state.withLock { state in
             state.gone = state.gone.filter { $0.value >= serial }

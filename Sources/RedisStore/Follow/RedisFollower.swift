@@ -3,14 +3,14 @@ import RESP
 import RegistryStore
 import Synchronization
 
-/// Keeps the table as Redis is: reads all keys when a connection begins and from time to time, and in between those
-/// that Redis tells of and those whose time is over.
+/// Keeps the table in sync with Redis. It scans all keys on connecting and periodically. Between scans it reads the
+/// keys named in keyspace events and those whose deadline has passed.
 final class RedisFollower: Sendable {
-    /// What is known at a moment.
+    /// A snapshot of the follower's status.
     struct Facts: Sendable {
         var phase = "connecting"
         var hasContent = false
-        /// Monotonic milliseconds; nil while Redis is followed.
+        /// When the mirror went out of sync, in monotonic milliseconds, or nil while it is in sync.
         var staleSince: Int64?
         var problem: String?
     }
@@ -43,7 +43,7 @@ final class RedisFollower: Sendable {
 
     var currentFacts: Facts { facts.withLock { $0 } }
 
-    /// Follows until the task is cancelled.
+    /// Mirrors Redis until the task is cancelled.
     func run() async {
         table.begin()
         await client.run { reason, pause in
@@ -75,7 +75,7 @@ final class RedisFollower: Sendable {
         counters.connects.count()
         facts.withLock { $0.phase = "reading" }
         hints.reset()
-        // Before the first reading, so that nothing is missed in between.
+        // Subscribe before the first scan, so that no change is missed in between.
         let news = try await client.another(beside: connection)
         let subscription = Hints.subscription(database: configuration.server.database)
         try await news.listen(subscription) { [hints, counters, logger] value in
@@ -103,19 +103,19 @@ final class RedisFollower: Sendable {
                 noteLive(connection)
                 let timings = configuration.timings
                 let pause = !isWhole ? 0 : hints.takeHasNews() ? timings.scanWithNews : timings.scan
-                // Nodes that started together need not read together.
+                // Jitter keeps nodes that started together from scanning together.
                 nextScan = clock.monotonicMilliseconds() + Int64.random(in: pause / 10 * 9...pause)
             }
             if try await !readNews(over: connection) { nextScan = 0 }
             try await connection.checkOpen()
             guard news.isOpen else { throw .lost("the connection for keyspace events was closed") }
-            // Cut short when the task is cancelled, which the loop sees.
+            // Cancellation ends the sleep early, and the loop then exits.
             try? await Task.sleep(for: .milliseconds(configuration.timings.tick))
         }
     }
 
     private func noteLive(_ connection: RESPConnection) {
-        // Before the facts: who reads that Redis is followed answers from what is here.
+        // Lift the TTL limit before publishing the status, because readers start serving as soon as they see it.
         registry.deadlines.answerSecondsMax = .max
         let wasStale = facts.withLock { facts in
             defer {
@@ -132,8 +132,8 @@ final class RedisFollower: Sendable {
 
     // MARK: Reading
 
-    /// Brings the table to what all keys say. A key that the list does not have is asked for by itself: lists promise
-    /// those alone that were there all the time. False when it has to be done again.
+    /// Scans all keys into the table. Known keys that the scan omits are read individually, because `SCAN` guarantees
+    /// only keys that existed throughout. Returns false if the scan must be repeated.
     private func readAll(over connection: RESPConnection) async throws(RESPError) -> Bool {
         counters.scans.count()
         var isWhole = true
@@ -152,7 +152,7 @@ final class RedisFollower: Sendable {
         return isWhole
     }
 
-    /// Reads keys that are said to have changed, and those whose time is over. False when there were too many.
+    /// Reads the keys named in events and those whose deadline has passed. Returns false if the events overflowed.
     private func readNews(over connection: RESPConnection) async throws(RESPError) -> Bool {
         try await read(table.due(), over: connection)
         guard let keys = hints.takeAll() else { return false }

@@ -1,9 +1,9 @@
 import RegistryStore
 
-/// Where Redis has something: an instance as Amalgam8 keeps it, at `reg:ns:<tenant>:inst:<id>`, or a definition of a
-/// service, at `reg:ns:<tenant>:def:<its key in the registry>`, where Amalgam8 does not look.
+/// A Redis key: `reg:ns:<tenant>:inst:<id>` for an instance, as in Amalgam8, or `reg:ns:<tenant>:def:<registry key>`
+/// for a service definition, which Amalgam8 ignores.
 struct RedisKey: Hashable, Sendable {
-    /// Of registrations or of definitions.
+    /// A registrations or definitions namespace.
     let namespace: Namespace
     let id: String
     /// The key in Redis.
@@ -16,7 +16,7 @@ struct RedisKey: Hashable, Sendable {
     /// The pattern that all keys match.
     static let pattern = start + Array("*".utf8)
 
-    /// Whether keys of this namespace are read as they were written: not with the separator in its name.
+    /// Whether keys of this namespace parse back to it, which fails if its name contains the separator.
     static func canHold(_ namespace: Namespace) -> Bool {
         RedisKey(RedisKey(namespace, id: "i").bytes)?.namespace == namespace
     }
@@ -28,14 +28,15 @@ struct RedisKey: Hashable, Sendable {
         bytes = Self.start + Array(namespace.tenant.utf8) + separator + Array(id.utf8)
     }
 
-    /// - Parameter key: as `KeyLayout.definitionKey` makes it.
+    /// - Parameter key: A key from `KeyLayout.definitionKey`.
     init(ofDefinition key: [UInt8], in namespace: Namespace) {
         self.init(namespace, id: String(decoding: key, as: UTF8.self))
     }
 
-    /// Nil for other keys.
+    /// Parses a Redis key. Returns nil if it is not an instance or definition key.
     init?(_ bytes: [UInt8]) {
-        // Among octets: in a text, a mark at the beginning of the id would be one character with the separator's end.
+        // Search bytes, not characters: a combining mark at the start of the ID would merge with the separator's last
+        // character.
         let rest = bytes.dropFirst(Self.start.count)
         guard bytes.starts(with: Self.start), let (kind, mark) = Self.separator(in: rest),
             mark.upperBound < rest.endIndex,
@@ -47,7 +48,8 @@ struct RedisKey: Hashable, Sendable {
         self.bytes = bytes
     }
 
-    /// The first separator of instances, as for Amalgam8; else the last one of definitions, whose keys have no colon.
+    /// Finds the first instance separator, as Amalgam8 does, or else the last definition separator, because definition
+    /// keys contain no colon.
     private static func separator(in rest: ArraySlice<UInt8>) -> (Namespace.Kind, Range<Int>)? {
         if let mark = rest.firstRange(of: instances) { return (.registrations, mark) }
         guard let colon = rest.lastIndex(of: UInt8(ascii: ":")),
@@ -56,7 +58,7 @@ struct RedisKey: Hashable, Sendable {
         return (.definitions, (colon + 1 - definitions.count)..<(colon + 1))
     }
 
-    // By octets: texts that are canonically equivalent Unicode are two keys.
+    // Compare bytes, because canonically equivalent Unicode strings are different keys.
     static func == (a: RedisKey, b: RedisKey) -> Bool { a.bytes == b.bytes }
     func hash(into hasher: inout Hasher) { hasher.combine(bytes) }
 }

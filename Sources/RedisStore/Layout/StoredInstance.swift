@@ -3,24 +3,24 @@ import DNSWire
 import JSON
 import RegistryStore
 
-/// An instance as Amalgam8's registry keeps it in Redis: its Go structure as JSON.
+/// An instance in the format of Amalgam8's registry: its Go struct encoded as JSON.
 ///
-/// What the structure has no place for stands in the member `regdns` of `Extension`, which Amalgam8 carries along.
+/// Fields that the struct lacks are stored in `Extension.regdns`, which Amalgam8 preserves.
 struct StoredInstance {
     var registration: Registration
-    /// How long it lives without a renewal; 0 when it stays.
+    /// The lease length, or 0 for a permanent instance.
     var leaseMilliseconds: Int64
-    /// Unix milliseconds.
+    /// The time of the last renewal in Unix milliseconds.
     var lastRenewal: Int64
 
-    /// Whether it does not run out although it has a lease.
+    /// Whether the instance is out of service, in which case its lease does not expire.
     var isOutOfService: Bool { registration.instance?.status == "OUT_OF_SERVICE" }
 
-    /// What the DNS answers with for an endpoint.
+    /// Derives the DNS host and port from an endpoint.
     typealias Address = @Sendable (_ endpoint: String) -> (host: ServiceHost, port: Int)
 }
 
-/// Why a value in Redis is no instance.
+/// The reason why a Redis value is not a valid instance.
 struct UnusableValue: Error, CustomStringConvertible {
     let description: String
 }
@@ -28,7 +28,7 @@ struct UnusableValue: Error, CustomStringConvertible {
 // MARK: Reading
 
 extension StoredInstance {
-    /// - Parameter id: from the key, which is what a heartbeat names.
+    /// - Parameter id: The ID from the Redis key, which is the one that heartbeats use.
     init(_ bytes: [UInt8], id: String, address: Address) throws(UnusableValue) {
         let value = try Self.parse(bytes)
         let service = try value.text("ServiceName")
@@ -73,7 +73,7 @@ extension StoredInstance {
 }
 
 extension JSONValue {
-    /// A text member; empty when there is none.
+    /// Returns a string field, or an empty string if it is absent.
     fileprivate func text(_ name: String) throws(UnusableValue) -> String {
         guard let value = member(name) else { return "" }
         guard let text = value.stringValue else { throw UnusableValue(description: "\(name) is not a string") }
@@ -93,7 +93,9 @@ extension JSONValue {
 // MARK: Writing
 
 extension StoredInstance {
-    /// - Parameter registeredAt: Unix milliseconds.
+    /// Encodes the instance as JSON.
+    ///
+    /// - Parameter registeredAt: The registration time in Unix milliseconds.
     func encoded(registeredAt: Int64, address: Address) -> [UInt8] {
         guard let instance = registration.instance else { return [] }
         var json = JSONWriter()
@@ -117,7 +119,7 @@ extension StoredInstance {
         return json.bytes
     }
 
-    /// A value with another time of its last renewal, all else as it is; nil when it is no instance.
+    /// Returns the value with only `LastRenewal` changed, or nil if it is not a JSON object.
     static func renewed(_ bytes: [UInt8], at unixMilliseconds: Int64) -> [UInt8]? {
         guard case .object(var members)? = try? JSONValue.parse(bytes) else { return nil }
         members.removeAll { JSONText.matches($0.0, field: "LastRenewal") }
@@ -127,10 +129,10 @@ extension StoredInstance {
         return JSONValue.object(members).serialized()
     }
 
-    /// Whether two values say the same but for their last renewal.
+    /// Whether two values are equal except for `LastRenewal`.
     static func isSame(_ a: [UInt8], _ b: [UInt8]) -> Bool { a == b || renewed(a, at: 0) == renewed(b, at: 0) }
 
-    /// Whether a value was registered before another. Each of our writes registers anew, but for renewals.
+    /// Whether `a` has an earlier `RegistrationTime` than `b`. Every regdns write except a renewal updates that time.
     static func isOlder(_ a: [UInt8], than b: [UInt8]) -> Bool {
         func time(_ bytes: [UInt8]) -> Int64? {
             guard let value = try? JSONValue.parse(bytes) else { return nil }
@@ -143,9 +145,9 @@ extension StoredInstance {
 
 // MARK: Extension
 
-/// The member `Extension`: what one dialect alone needs.
+/// The `Extension` field, which holds data specific to one API.
 private struct Extension {
-    /// SkyDNS's fields; without a host when the endpoint says it.
+    /// The SkyDNS fields. The host is omitted if it can be derived from the endpoint.
     var plain = Registration(host: .none)
     var extra: [UInt8]?
     var origin = "amalgam8"
@@ -159,7 +161,7 @@ private struct Extension {
         if host == plain.host, port == plain.port { (plain.host, plain.port) = (.none, 0) }
     }
 
-    /// What the DNS answers with when nothing else is said. Eureka's endpoint has the name, and its address beside it.
+    /// Returns the default DNS host and port. A Eureka endpoint has the host name, so its `ipAddr` field is preferred.
     func address(of endpoint: String, _ address: StoredInstance.Address) -> (host: ServiceHost, port: Int) {
         let (host, port) = address(endpoint)
         guard origin == "eureka", let extra, let instance = try? JSONValue.parse(extra) else { return (host, port) }
@@ -173,7 +175,7 @@ private struct Extension {
     init(_ value: JSONValue) throws(UnusableValue) {
         if case .null = value { return }
         guard case .object = value else { throw UnusableValue(description: "Extension is not an object") }
-        // Amalgam8 keeps Eureka's instance as a text within.
+        // Amalgam8 stores the Eureka instance as a string of JSON.
         if let text = value.member("eureka")?.stringValue, let json = try? JSONText.compact(Array(text.utf8)),
             json.first == UInt8(ascii: "{")
         {

@@ -1,7 +1,7 @@
 import RESP
 import RegistryStore
 
-/// Writes to Redis what the doors wish, and shows it in the registry before it answers.
+/// Applies intents to Redis, and updates the registry before returning.
 struct RedisWriter: Sendable {
     let client: RESPClient
     let table: InstanceTable
@@ -11,7 +11,7 @@ struct RedisWriter: Sendable {
     let clock: RegistryClock
     let hasContent: @Sendable () -> Bool
 
-    /// Others that change one instance over and over while it is renewed.
+    /// The maximum number of attempts to renew an instance that other clients keep changing.
     private static let attemptsMax = 8
 
     private func connection() throws(RegistryError) -> RESPConnection {
@@ -25,7 +25,7 @@ struct RedisWriter: Sendable {
         }
     }
 
-    /// Sends commands together; the first refusal is thrown.
+    /// Sends commands together. Throws the first error reply.
     private func send(
         _ commands: [RESPCommand], over connection: RESPConnection
     ) async throws(RegistryError) -> RESPAnswers {
@@ -38,7 +38,7 @@ struct RedisWriter: Sendable {
         }
     }
 
-    /// The same as one transaction; gives the answers of its commands.
+    /// Sends commands as one transaction and returns their replies.
     private func transact(
         _ commands: [RESPCommand], over connection: RESPConnection
     ) async throws(RegistryError) -> (values: [RESPValue], serial: UInt64) {
@@ -58,7 +58,7 @@ struct RedisWriter: Sendable {
             let connection = try connection()
             let batch = try WriteBatch(intents, in: registry, now: clock.unixMilliseconds(), address: address)
             for write in batch.writes where write.isOfVersion { try await read(write.key) }
-            // The refusals of a store of our own, as far as this copy can tell.
+            // Apply the built-in store's validation, as far as the mirror allows.
             _ = try registry.plan(intents)
             return try await write(batch.writes, over: connection)
         } catch {
@@ -91,7 +91,7 @@ struct RedisWriter: Sendable {
         return table.take(readings, serial: serial)
     }
 
-    /// Brings into the copy what Redis has at a key.
+    /// Reads a key from Redis into the mirror.
     func read(_ key: RedisKey) async throws(RegistryError) {
         let (found, serial) = try await look(at: key, over: try connection())
         table.take([found], serial: serial)
@@ -100,7 +100,7 @@ struct RedisWriter: Sendable {
     private func look(
         at key: RedisKey, over connection: RESPConnection
     ) async throws(RegistryError) -> (found: InstanceTable.Reading, serial: UInt64) {
-        // MGET, as the follower asks: for a key that holds no text it has no value, where GET refuses.
+        // Use MGET like the follower: it returns null for a non-string key, where GET fails.
         let commands = [RESPCommand("MGET", [key.bytes]), RESPCommand("PTTL", [key.bytes])]
         let answers = try await send(commands, over: connection)
         let value = answers.values[0].elements?.first
@@ -109,10 +109,12 @@ struct RedisWriter: Sendable {
 
     // MARK: Renewals
 
-    /// Heartbeat: Redis is asked, for the copy may not know yet who registered elsewhere.
+    /// Handles a heartbeat. It reads Redis directly, because the mirror may not yet have an instance registered on
+    /// another node.
     ///
-    /// The value holds the time of the renewal, so that it is written anew. The write happens only if the key is there,
-    /// and gives what was there before: what somebody else wrote since it was read is written back at once.
+    /// The value contains the renewal time, so it is rewritten. The write succeeds only if the key exists, and also
+    /// returns the previous value. If another client changed it since the read, that change is immediately written
+    /// back.
     func renew(_ key: RedisKey) async throws(RegistryError) {
         counters.renewals.count()
         let connection = try connection()
@@ -121,11 +123,11 @@ struct RedisWriter: Sendable {
         var (remaining, expected) = (found.remaining, wanted)
         for _ in 0..<Self.attemptsMax {
             let now = clock.unixMilliseconds()
-            // What is no instance cannot be renewed, as in Amalgam8.
+            // A value that is not a valid instance cannot be renewed, as in Amalgam8.
             guard let instance = try? StoredInstance(wanted, id: key.id, address: address),
                 let renewed = StoredInstance.renewed(wanted, at: now)
             else { throw .notFound(key: key.bytes) }
-            // What is out of service on purpose does not run out.
+            // An instance that was deliberately taken out of service does not expire.
             let isSuspended = instance.isOutOfService && remaining == nil
             let expiry = isSuspended || instance.leaseMilliseconds == 0 ? nil : instance.leaseMilliseconds
             let write = WriteBatch.Write(key: key, value: renewed, expiry: expiry, condition: .exists, index: 0)
@@ -133,7 +135,8 @@ struct RedisWriter: Sendable {
                 [RESPCommand("GET", [key.bytes]), RESPCommand("PTTL", [key.bytes]), write.command], over: connection)
             let before = InstanceTable.Reading(key: key.bytes, value: values[0], lifetime: values[1])
             guard let covered = before.value else { throw gone(key, serial) }
-            // What is older is no change: a renewal of somebody else had covered this one, too, and he brings it back.
+            // An older value is not a change: another node's renewal wrote it temporarily, and that node restores the
+            // newer one.
             if StoredInstance.isSame(covered, expected) || StoredInstance.isOlder(covered, than: wanted) {
                 table.take([.init(key: key.bytes, value: renewed, remaining: expiry)], serial: serial)
                 return

@@ -1,9 +1,9 @@
 import RESP
 import RegistryStore
 
-/// What a batch of wishes means for Redis: one write for each key.
+/// Translates a batch of intents into one Redis write per key.
 struct WriteBatch {
-    /// What a key must be for its write to happen.
+    /// The state that a key must be in for its write to apply.
     enum Condition {
         case exists, absent
     }
@@ -12,12 +12,12 @@ struct WriteBatch {
         let key: RedisKey
         /// Nil deletes the key.
         var value: [UInt8]?
-        /// Milliseconds; nil: it stays.
+        /// The expiry in milliseconds, or nil for none.
         var expiry: Int64?
         var condition: Condition?
-        /// Whether the wish was made from a certain version, which this node has to know to be the last.
+        /// Whether the intent depends on a specific version, so that the key must be read again before the write.
         var isOfVersion = false
-        /// The place of the wish with the condition.
+        /// The index of the intent that has the condition.
         var index: Int
 
         var command: RESPCommand {
@@ -27,10 +27,11 @@ struct WriteBatch {
         }
     }
 
-    /// In the order of the wishes.
+    /// The writes, in the order of the intents.
     private(set) var writes: [Write] = []
 
-    /// Throws what Redis cannot hold: all but registrations of the HTTP dialects and definitions of services.
+    /// Throws for anything that Redis cannot store, which is everything except HTTP registrations and service
+    /// definitions.
     init(
         _ intents: [Intent], in registry: Registry, now: Int64, address: StoredInstance.Address
     ) throws(RegistryError) {
@@ -71,13 +72,14 @@ struct WriteBatch {
         }
     }
 
-    /// Where Redis has what the registry has at a key; nil when that is nothing.
+    /// Returns the Redis key for a registry key, or nil if there is no such instance.
     private static func key(of key: [UInt8], in namespace: Namespace, _ registry: Registry) -> RedisKey? {
         if namespace.kind == .definitions { return RedisKey(ofDefinition: key, in: namespace) }
         return registry.entry(namespace: namespace, key: key)?.identity.map { RedisKey(namespace, id: $0.id) }
     }
 
-    /// An instance that moves to another service is deleted and put with one id: that is one key here.
+    /// Adds a write, merging it with an earlier one for the same key. Moving an instance to another service is a delete
+    /// and a put with one ID, and so one Redis key.
     private mutating func add(_ write: Write) {
         guard let place = writes.firstIndex(where: { $0.key == write.key }) else { return writes.append(write) }
         let earlier = writes[place]
@@ -88,7 +90,7 @@ struct WriteBatch {
         writes[place].index = earlier.index
     }
 
-    /// The length of a lease, 0 for none, and whether it runs.
+    /// Returns a lease's length, or 0 for none, and whether it is running.
     private static func life(
         _ lease: LeaseRequest, over previous: Entry?, in registry: Registry
     ) throws(RegistryError) -> (milliseconds: Int64, isRunning: Bool) {
@@ -117,7 +119,7 @@ struct WriteBatch {
 }
 
 extension RegistryError {
-    /// Of what Redis has no place for.
+    /// The error for data or operations that the Redis store does not support.
     static let notForRedis = registrationsOnly("redis")
 
     fileprivate static func separatorInName(_ namespace: Namespace) -> RegistryError {
@@ -126,7 +128,7 @@ extension RegistryError {
             expected: "a name without \":inst:\", the separator in Redis keys")
     }
 
-    /// The one place where what Redis says becomes ours.
+    /// Converts a Redis error to a registry error. This is the only place that does so.
     init(_ error: RESPError) {
         switch error {
         case .unavailable(let reason):

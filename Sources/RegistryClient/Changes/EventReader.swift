@@ -3,12 +3,13 @@ package import HTTPClient
 import NIOCore
 import NIOHTTP1
 
-/// Reads the events of a server, and takes them up again where they broke off, or from now on at the next server.
+/// Reads a server's event stream. After a disconnect it resumes from the last event, or starts a new stream on the next
+/// server.
 ///
-/// What comes is what the server sends: `ready` when a stream begins without a past, `compacted` when some of the past
-/// is missing, then the changes. After the first two the whole list must be taken anew.
+/// Events are passed on unchanged. `ready` starts a new stream and `compacted` means that events were missed; after
+/// either, the caller must list the instances again.
 package final class EventReader {
-    /// The server sends something every 15 seconds.
+    /// The read timeout. The server sends a keep-alive every 15 seconds.
     private static let silence: Duration = .seconds(60)
 
     private let client: RegdnsClient
@@ -16,17 +17,17 @@ package final class EventReader {
     private var body: HTTPBody?
     private var parser = EventStreamParser()
     private var events: ArraySlice<ServerSentEvent> = []
-    /// Where to go on; revisions are each server's own.
+    /// The event ID to resume from. It is valid only on the server that issued it.
     private var lastID: String?
     private var pauses = RetryPauses(first: 500, longest: 10_000)
     private var connected: Duration = .zero
     private var hasBegun = false
-    /// Connections in a row that could not be made.
+    /// The number of consecutive failures.
     private var failures = 0
-    /// Whose events they are.
+    /// The server that the events come from.
     private(set) var link: ServerLink
 
-    /// - Parameter service: nil for the changes of all.
+    /// - Parameter service: The service to watch, or nil for all services.
     package init(_ client: RegdnsClient, service: String?) {
         self.client = client
         path = "/api/v1/events" + (service.map { "?service_name=" + PathText.part($0) } ?? "")
@@ -35,8 +36,8 @@ package final class EventReader {
 
     deinit { body?.finish() }
 
-    /// The next event; nil when the task is cancelled. Fails when no first connection can be made, or a server refuses;
-    /// later breaks are waited out.
+    /// Returns the next event, or nil if the task is cancelled. Throws if the first connection fails on every server or
+    /// a server rejects the request. Later disconnects are retried.
     package nonisolated(nonsending) func next() async throws(RegdnsError) -> ServerSentEvent? {
         while !Task.isCancelled {
             if let event = events.popFirst() { return event }
@@ -52,7 +53,7 @@ package final class EventReader {
         return nil
     }
 
-    /// Gives up the stream for a new one, which begins without a past.
+    /// Drops the current stream, so that the next read starts a new one without resuming.
     func startAnew() {
         body?.finish()
         (body, lastID, events) = (nil, nil, [])
@@ -90,7 +91,7 @@ package final class EventReader {
         var body = body
         defer { body.finish() }
         let status = Int(head.status.code)
-        // Streams are bounded, and a server may have lost its store.
+        // A 5xx is retryable: the server may be at its stream limit or have lost its store.
         let code: RegdnsError.Code = status == 401 ? .unauthorized : status >= 500 ? .unreachable : .refused
         let summary = "rejected the event stream request (status \(status))"
         guard (400..<500).contains(status) else { return link.failure(code, summary, status: status) }
@@ -106,7 +107,7 @@ package final class EventReader {
 
     private static let maxErrorBytes = 4096
 
-    /// Returns when it is time to try again.
+    /// Switches servers or backs off after a failure, and returns when it is time to retry.
     private nonisolated(nonsending) func recover(from error: RegdnsError) async throws(RegdnsError) {
         failures += 1
         let count = client.servers.count

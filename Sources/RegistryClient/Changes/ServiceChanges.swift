@@ -1,18 +1,18 @@
 import HTTPClient
 import NIOHTTP1
 
-/// What becomes of the instances of a service.
+/// A change to the instances of a service.
 public enum ServiceChange: Hashable, Sendable {
-    /// These are all there are now, whatever was told before. It comes first, and again when changes were missed.
+    /// The complete list, which replaces all earlier state. It is sent first, and again if changes were missed.
     case all([ServiceInstance])
-    /// This one was registered, or is another than before.
+    /// The instance was registered or updated.
     case present(ServiceInstance)
-    /// This one was deregistered, or its lease has ended.
+    /// The instance was deregistered, or its lease expired.
     case gone(ServiceInstance)
 }
 
 extension [ServiceInstance] {
-    /// Follows a change, so that the array has what is registered.
+    /// Applies a change, keeping the array in sync with the registry.
     public mutating func apply(_ change: ServiceChange) {
         switch change {
         case .all(let instances): self = instances
@@ -27,18 +27,18 @@ extension [ServiceInstance] {
     }
 }
 
-/// The instances of a service, and then their changes as they happen, for `for try await`.
+/// An asynchronous sequence of a service's current instances, followed by their changes.
 ///
-/// After a break of the connection it goes on where it was; where that cannot be, the whole list comes again. It ends
-/// when its task is cancelled, and fails when no server can be had at the beginning or one refuses.
+/// After a disconnect it resumes where it left off, or sends the complete list again if it cannot. It ends when its
+/// task is cancelled, and throws if no server is reachable at the start or a server rejects the request.
 public struct ServiceChanges: AsyncSequence, Sendable {
     fileprivate let client: RegdnsClient
     fileprivate let service: String?
 
-    /// Each one has a connection of its own.
+    /// Returns an iterator with its own connection.
     public func makeAsyncIterator() -> Iterator { Iterator(self) }
 
-    /// Reads the changes at the pace of its caller.
+    /// An iterator that reads changes only as fast as they are consumed.
     public struct Iterator: AsyncIteratorProtocol {
         private let reader: EventReader
         private let service: String?
@@ -48,7 +48,7 @@ public struct ServiceChanges: AsyncSequence, Sendable {
             service = changes.service
         }
 
-        /// The next change; nil when the task is cancelled.
+        /// Returns the next change, or nil if the task is cancelled.
         public nonisolated(nonsending) mutating func next() async throws(RegdnsError) -> ServiceChange? {
             while let event = try await reader.next() {
                 switch event.name {
@@ -61,7 +61,8 @@ public struct ServiceChanges: AsyncSequence, Sendable {
             return nil
         }
 
-        /// From the server whose events follow. Nil when it has gone meanwhile: then they begin anew.
+        /// Lists the instances from the server that sends the events. If it is unreachable, restarts the stream and
+        /// returns nil.
         private nonisolated(nonsending) func list() async throws(RegdnsError) -> [ServiceInstance]? {
             let link = reader.link
             do throws(RegdnsError) {
@@ -82,8 +83,8 @@ public struct ServiceChanges: AsyncSequence, Sendable {
 }
 
 extension RegdnsClient {
-    /// The instances of a service, of every status, and then their changes as they happen.
+    /// Returns a service's instances in any status, followed by their changes.
     ///
-    /// - Parameter service: nil for those of all services.
+    /// - Parameter service: The service to watch, or nil for all services.
     public func changes(of service: String? = nil) -> ServiceChanges { ServiceChanges(client: self, service: service) }
 }

@@ -1,23 +1,23 @@
 import HTTPClient
 import NIOHTTP1
 
-/// Definitions say what a service is. They stay until they are deleted, whether it has instances or not.
+/// Service definitions describe a service. They stay until they are deleted, whether or not the service has instances.
 extension RegdnsClient {
     private func path(_ service: String) -> String { "/api/v1/definitions/\(PathText.part(service))" }
 
-    /// Puts a definition in the place of the one there is; true when there was none.
+    /// Creates or replaces a service's definition. Returns true if it was created.
     @discardableResult
     public func define(_ service: String, as definition: ServiceDefinition) async throws(RegdnsError) -> Bool {
         try await define(service, text: definition.json.serialized())
     }
 
-    /// The same with a text, which the server keeps octet for octet.
+    /// Creates or replaces a definition from raw JSON, which the server stores byte for byte.
     package func define(_ service: String, text: [UInt8]) async throws(RegdnsError) -> Bool {
         let (reply, link) = try await servers.send(.PUT, path(service), json: text)
         return try link.accepted(reply).status == 201
     }
 
-    /// The definition of a service; nil when there is none.
+    /// Returns a service's definition, or nil if it has none.
     public func definition(of service: String) async throws(RegdnsError) -> ServiceDefinition? {
         guard let text = try await definitionText(of: service) else { return nil }
         do {
@@ -27,13 +27,13 @@ extension RegdnsClient {
         }
     }
 
-    /// The definition as its author wrote it; nil when there is none.
+    /// Returns a service's definition as raw JSON, or nil if it has none.
     package func definitionText(of service: String) async throws(RegdnsError) -> [UInt8]? {
         let (reply, link) = try await servers.send(.GET, path(service))
         return Self.saysUndefined(reply) ? nil : try link.accepted(reply).body
     }
 
-    /// Deletes a definition; false when there was none.
+    /// Deletes a definition. Returns false if there was none.
     @discardableResult
     public func undefine(_ service: String) async throws(RegdnsError) -> Bool {
         let (reply, link) = try await servers.send(.DELETE, path(service))
@@ -59,7 +59,7 @@ extension RegdnsClient {
         }
     }
 
-    /// Whether a server says that there is no such definition, and not that it is of a version without any.
+    /// Distinguishes a missing definition from the 404 of an older server that lacks the route.
     private static func saysUndefined(_ reply: HTTPReply) -> Bool {
         reply.status == 404
             && (try? JSONValue.parse(reply.body))?.member("Error")?.stringValue == "Definition not found"

@@ -1,10 +1,9 @@
-/// What a service is, beside where it runs: which image, and what it needs. Members of the document that have no
-/// property here are its author's, and stay.
+/// A description of a service: its image and its requirements. JSON fields without a property here are preserved.
 public struct ServiceDefinition: Hashable, Sendable {
-    /// The whole document, an object.
+    /// The definition as a JSON object.
     public var json: JSONValue
 
-    /// An empty one, or the one of a document.
+    /// Creates a definition from a JSON object, or an empty one.
     public init(_ json: JSONValue = [:]) { self.json = json }
 
     private static func rtt(_ strength: String) -> [String] { ["requirements", "network", strength, "rtt"] }
@@ -14,36 +13,36 @@ public struct ServiceDefinition: Hashable, Sendable {
         get { json.at(["content_hash"])?.stringValue }
         set { json.set(["content_hash"], to: newValue.map(JSONValue.string)) }
     }
-    /// Repository and digest of the image.
+    /// The repository and digest of the image.
     public var dockerHash: String? {
         get { json.at(["docker_hash"])?.stringValue }
         set { json.set(["docker_hash"], to: newValue.map(JSONValue.string)) }
     }
-    /// Milliseconds of a round trip that it had better not pass.
+    /// The preferred maximum round-trip time, in milliseconds.
     public var softRoundTrip: Double? {
         get { json.at(Self.rtt("soft"))?.double }
         set { json.set(Self.rtt("soft"), to: newValue.map(JSONValue.number)) }
     }
-    /// Milliseconds of a round trip that it must not pass.
+    /// The required maximum round-trip time, in milliseconds.
     public var hardRoundTrip: Double? {
         get { json.at(Self.rtt("hard"))?.double }
         set { json.set(Self.rtt("hard"), to: newValue.map(JSONValue.number)) }
     }
-    /// Processors that it needs.
+    /// The number of CPUs that the service needs.
     public var processors: Double? {
         get { json.at(["requirements", "cpu"])?.double }
         set { json.set(["requirements", "cpu"], to: newValue.map(JSONValue.number)) }
     }
-    /// Memory that it needs, in its author's unit.
+    /// The memory that the service needs, in a unit of the author's choice.
     public var memory: Double? {
         get { json.at(["requirements", "memory"])?.double }
         set { json.set(["requirements", "memory"], to: newValue.map(JSONValue.number)) }
     }
 
-    /// By their documents.
+    /// Compares the JSON documents.
     public static func == (one: Self, other: Self) -> Bool { one.json == other.json }
 
-    /// By the hashes.
+    /// Hashes `contentHash` and `dockerHash`.
     public func hash(into hasher: inout Hasher) {
         hasher.combine(contentHash)
         hasher.combine(dockerHash)
@@ -55,7 +54,7 @@ extension JSONValue {
         if case .number(let text) = self { Double(text) } else { nil }
     }
 
-    /// What no JSON can say becomes null, which the server refuses.
+    /// NaN and infinity become null, because JSON cannot represent them.
     fileprivate static func number(_ value: Double) -> JSONValue {
         if let whole = Int64(exactly: value) { return .number("\(whole)") }
         return value.isFinite ? .number("\(value)") : .null
@@ -65,7 +64,7 @@ extension JSONValue {
         path.reduce(Optional(self)) { $0?.member($1) }
     }
 
-    /// Puts a value at a path, with the objects that lead there; nil takes it away.
+    /// Sets the value at a path, creating intermediate objects. Nil removes the value.
     fileprivate mutating func set(_ path: some Collection<String>, to value: JSONValue?) {
         guard let name = path.first else { return }
         var members: [(String, JSONValue)] = []

@@ -1,30 +1,31 @@
-/// An instance as it is registered.
+/// An instance to register.
 public struct NewInstance: Hashable, Sendable {
     /// How long a registration lives without a heartbeat.
     public enum Lease: Hashable, Sendable {
-        /// As long as the server gives by default.
+        /// The server's default lease.
         case usual
-        /// So long, in whole seconds; servers have bounds for it.
+        /// A specific length, rounded up to whole seconds and clamped to the server's limits.
         case time(Duration)
-        /// It stays until it is deregistered.
+        /// No lease: the instance stays until it is deregistered.
         case never
     }
 
-    /// The name of its service: at most 64 octets.
+    /// The service name, at most 64 bytes.
     public var service: String
-    /// Where it is reached: `HOST:PORT`, `[IPv6]:PORT` or a URL.
+    /// The instance's address: `HOST:PORT`, `[IPv6]:PORT` or a URL.
     public var endpoint: String
-    /// What is spoken there.
+    /// The endpoint's protocol.
     public var type: EndpointType
-    /// Its id; nil: the server makes one from service and endpoint. A registration with the same id replaces it.
+    /// The instance ID. If nil, the server derives it from the service and endpoint. Registering an existing ID
+    /// replaces that instance.
     public var id: String?
-    /// Only with `up` the DNS answers with it.
+    /// The instance's status. It resolves in DNS only while it is `up`.
     public var status: InstanceStatus = .up
-    /// Names of groups within the service, which the DNS answers, too.
+    /// Tags that group the service's instances. They can also be queried through DNS.
     public var tags: [String] = []
-    /// How long it lives without a heartbeat.
+    /// How long the instance lives without a heartbeat.
     public var lease: Lease = .usual
-    /// How long an answer about it may be cached; nil: as long as the server says.
+    /// The TTL of the instance's DNS records, or nil for the server's default.
     public var answerTTL: Duration?
     /// The priority of its SRV record.
     public var priority = 0
@@ -32,13 +33,13 @@ public struct NewInstance: Hashable, Sendable {
     public var weight = 0
     /// The text of its TXT record.
     public var text = ""
-    /// Anything that is kept with it: at most 1,024 octets.
+    /// Arbitrary JSON stored with the instance, at most 1,024 bytes.
     public var metadata: JSONValue?
-    /// Members that this version of the library does not know, and the server may.
+    /// Fields that this version of the library does not know, preserved for the server.
     private var others: [(String, JSONValue)] = []
 
     /// - Parameters:
-    ///   - service: the name of the service.
+    ///   - service: The service name.
     ///   - endpoint: `HOST:PORT`, `[IPv6]:PORT` or a URL.
     public init(_ service: String, at endpoint: String) {
         self.service = service
@@ -47,7 +48,7 @@ public struct NewInstance: Hashable, Sendable {
         type = endpoint.contains("://") && ["http", "https"].contains(scheme) ? EndpointType(rawValue: scheme) : .tcp
     }
 
-    /// What has to be registered for an instance to stay as it is.
+    /// Creates a registration that reproduces an existing instance.
     public init(_ instance: ServiceInstance) {
         self.init(instance.service, at: instance.endpoint)
         type = instance.type
@@ -63,13 +64,13 @@ public struct NewInstance: Hashable, Sendable {
         }
     }
 
-    /// Members that have a property here, or that the server says of an instance by itself.
+    /// Fields that have a property here or that the server generates.
     private static let known: Set<String> = [
         "id", "instance_id", "service_name", "endpoint", "status", "tags", "ttl", "lease", "ttl_answer", "priority",
         "weight", "text", "metadata", "last_heartbeat", "links", "key", "dns", "dns_names", "dns_reason",
     ]
 
-    /// The registration as the server takes it.
+    /// The registration as a request body.
     package var json: JSONValue {
         var members: [(String, JSONValue)] = [
             ("service_name", .string(service)),
@@ -91,16 +92,16 @@ public struct NewInstance: Hashable, Sendable {
         return .object(members + others)
     }
 
-    /// Whole seconds, not fewer than asked for.
+    /// Converts a duration to whole seconds, rounding up.
     private static func seconds(_ time: Duration) -> JSONValue {
         let (seconds, rest) = time.components
         return .number("\(rest > 0 ? seconds + 1 : seconds)")
     }
 
-    /// By what is registered.
+    /// Compares the request bodies.
     public static func == (one: Self, other: Self) -> Bool { one.json == other.json }
 
-    /// By service and endpoint.
+    /// Hashes the service and endpoint.
     public func hash(into hasher: inout Hasher) {
         hasher.combine(service)
         hasher.combine(endpoint)

@@ -2,37 +2,37 @@ import HTTPClient
 import NIOHTTP1
 
 extension RegdnsClient {
-    /// What a registration came to.
+    /// The result of a registration.
     public struct Grant: Hashable, Sendable {
         /// The instance's id.
         public let id: String
-        /// How long it lives without a heartbeat; nil when it stays until it is deregistered.
+        /// The granted lease, or nil if the instance stays until it is deregistered.
         public let lease: Duration?
-        /// The names at which the DNS answers with it, when the service's own is not among them.
+        /// The instance's DNS names. Empty if it resolves under its service name as expected.
         public let names: [String]
-        /// Why the DNS does not answer with it; nil when it does, or nothing is known.
+        /// The reason that the instance does not resolve in DNS, if the server reported one.
         public let silence: String?
     }
 
     private func path(_ id: String) -> String { "/api/v1/instances/\(PathText.part(id))" }
 
-    // MARK: Finding
+    // MARK: Lookup
 
-    /// The instances that there are now.
+    /// Returns the currently registered instances.
     ///
     /// - Parameters:
-    ///   - service: nil for those of all services.
-    ///   - tags: that they must have, all of them.
-    ///   - status: `up` for those that can be used, nil for all.
+    ///   - service: The service name, or nil for all services.
+    ///   - tags: Tags that every returned instance must have.
+    ///   - status: The status to filter by, or nil for any status.
     public func instances(
         of service: String? = nil, tags: [String] = [], status: InstanceStatus? = .up
     ) async throws(RegdnsError) -> [ServiceInstance] {
-        // Registries elsewhere write `up` in other letters, which no filter of the server takes for the same.
+        // External registries spell `UP` in other letter cases, which the server's filter does not match.
         guard status == .up else { return try await instances(of: service, tags: tags, exactly: status) }
         return try await instances(of: service, tags: tags, exactly: nil).filter(\.isUp)
     }
 
-    /// The same with the server's filter.
+    /// Returns the instances that match the server's own status filter.
     package func instances(
         of service: String?, tags: [String], exactly status: InstanceStatus?
     ) async throws(RegdnsError) -> [ServiceInstance] {
@@ -41,7 +41,7 @@ extension RegdnsClient {
         }
     }
 
-    /// - Parameter send: asks one server, or the first that answers.
+    /// - Parameter send: Sends a GET to one server, or to the first that responds.
     static func instances(
         of service: String?, tags: [String], status: InstanceStatus?,
         _ send: (String) async throws(RegdnsError) -> (reply: HTTPReply, link: ServerLink)
@@ -49,13 +49,13 @@ extension RegdnsClient {
         var query: [String] = []
         if let service { query.append("service_name=\(PathText.part(service))") }
         if !tags.isEmpty { query.append("tags=" + tags.map(PathText.part).joined(separator: ",")) }
-        // Without a filter the list would hide those that are not up.
+        // Without a status filter, the server would omit instances that are not up.
         query.append("status=\(PathText.part(status?.rawValue ?? "ALL"))")
         let path =
             "/api/v1/instances?" + query.joined(separator: "&") + "&fields=service_name,ttl,status,metadata,"
             + "last_heartbeat,tags,priority,weight,text,ttl_answer,dns,dns_reason"
         var (reply, link) = try await send(path + ",dns_names")
-        // An earlier version refuses a field that it does not know, and may still run on some nodes.
+        // Older servers reject the unknown `dns_names` field, and some nodes may not have been upgraded.
         if reply.status == 400 { (reply, link) = try await send(path) }
         guard let list = try link.document(reply).member("instances")?.arrayValue else {
             throw link.unexpected(reply, "has no \"instances\" field")
@@ -63,7 +63,7 @@ extension RegdnsClient {
         return list.compactMap(ServiceInstance.init)
     }
 
-    /// The instance with this id; nil when there is none.
+    /// Returns the instance with this ID, or nil if there is none.
     public func instance(_ id: String) async throws(RegdnsError) -> ServiceInstance? {
         let (reply, link) = try await servers.send(.GET, path(id))
         if Self.isGone(reply) { return nil }
@@ -75,9 +75,9 @@ extension RegdnsClient {
         try await document("/api/v1/services").member("services")?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
-    // MARK: Changing
+    // MARK: Registration
 
-    /// Registers an instance, and leaves its heartbeats to the caller. ``register(_:)`` sends them.
+    /// Registers an instance without sending heartbeats for it. Use ``register(_:)`` for automatic heartbeats.
     public func registerOnce(_ instance: NewInstance) async throws(RegdnsError) -> Grant {
         let (reply, link) = try await servers.send(.POST, "/api/v1/instances", json: instance.json.serialized())
         return try Self.grant(reply, link)
@@ -92,9 +92,9 @@ extension RegdnsClient {
             silence: json.member("dns_reason")?.stringValue)
     }
 
-    /// Sends a heartbeat, which makes the lease as long as it was at the beginning.
+    /// Sends a heartbeat, which resets the lease to its full length.
     ///
-    /// - Throws: `gone` when there is no such instance: register it again.
+    /// - Throws: `gone` if the instance does not exist and must be registered again.
     public func renew(_ id: String) async throws(RegdnsError) { try await renew(id, servers) }
 
     func renew(_ id: String, _ servers: ServerLinks) async throws(RegdnsError) {
@@ -102,9 +102,9 @@ extension RegdnsClient {
         _ = try link.accepted(reply)
     }
 
-    /// Sends several heartbeats, a thousand in one request.
+    /// Sends heartbeats for several instances, up to 1,000 per request.
     ///
-    /// - Returns: the ids that are gone: register those instances again. The others are renewed.
+    /// - Returns: The IDs that no longer exist and must be registered again. All others were renewed.
     public func renew(_ ids: [String]) async throws(RegdnsError) -> [String] { try await renew(ids, servers) }
 
     func renew(_ ids: [String], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
@@ -117,7 +117,7 @@ extension RegdnsClient {
             }
             let body = JSONValue.object([("ids", .array(part.map(JSONValue.string)))]).serialized()
             let (reply, link) = try await servers.send(.POST, "/api/v1/heartbeats", json: body)
-            // An earlier version has no lists.
+            // Older servers lack the batch endpoint.
             if reply.status == 404 {
                 gone += try await renewSingly(part, servers)
             } else if let list = try link.document(reply).member("gone")?.arrayValue {
@@ -129,7 +129,7 @@ extension RegdnsClient {
         return gone
     }
 
-    /// One by one, on a few connections side by side.
+    /// Sends one request per ID, a few at a time.
     private func renewSingly(_ ids: [String], _ servers: ServerLinks) async throws(RegdnsError) -> [String] {
         let lanes = min(8, ids.count)
         let results = await withTaskGroup(of: Result<[String], RegdnsError>.self) { group in
@@ -154,9 +154,9 @@ extension RegdnsClient {
         return gone
     }
 
-    /// Puts another registration in the place of the one with this id.
+    /// Replaces the instance with this ID.
     ///
-    /// - Throws: `gone` when there is none.
+    /// - Throws: `gone` if it does not exist.
     @discardableResult
     public func replace(_ id: String, with instance: NewInstance) async throws(RegdnsError) -> Grant {
         var instance = instance
@@ -165,10 +165,10 @@ extension RegdnsClient {
         return try Self.grant(reply, link)
     }
 
-    /// Changes the status of an instance, whoever registered it. Its owner keeps it so if he is a ``KeptRegistration``
-    /// and sets it there.
+    /// Changes the status of any instance. For an instance held by a ``KeptRegistration``, set the status there so that
+    /// it survives re-registration.
     ///
-    /// - Throws: `gone` when there is none.
+    /// - Throws: `gone` if the instance does not exist.
     public func setStatus(_ status: InstanceStatus, of id: String) async throws(RegdnsError) {
         let (reply, link) = try await servers.send(.GET, path(id))
         guard let found = ServiceInstance(try link.document(reply)) else {
@@ -179,7 +179,7 @@ extension RegdnsClient {
         try await replace(id, with: instance)
     }
 
-    /// Deregisters an instance; false when there was none.
+    /// Deregisters an instance. Returns false if it did not exist.
     @discardableResult
     public func deregister(_ id: String) async throws(RegdnsError) -> Bool {
         let (reply, link) = try await servers.send(.DELETE, path(id))

@@ -1,13 +1,13 @@
-/// An instance of a service, as the registry shows it.
+/// A registered instance of a service.
 public struct ServiceInstance: Hashable, Identifiable, Sendable {
-    /// Its id, which no other instance of the namespace has.
+    /// The instance ID, unique within the namespace.
     public let id: String
     /// The name of its service.
     public let service: String
-    /// Everything that the server says of it, members included that this version of the library does not know.
+    /// The server's complete JSON for the instance, including fields that this version of the library does not know.
     public let json: JSONValue
 
-    /// Nil for a document that has no id.
+    /// Returns nil if the JSON has no ID.
     package init?(_ json: JSONValue) {
         guard let id = json.member("id")?.stringValue else { return nil }
         self.id = id
@@ -19,19 +19,19 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     private func seconds(_ name: String) -> Duration? { json.member(name)?.int64Value.map { .seconds($0) } }
     private func texts(_ name: String) -> [String] { json.member(name)?.arrayValue?.compactMap(\.stringValue) ?? [] }
 
-    /// Where it is reached, as it was registered: `10.0.0.7:8000`, `http://10.0.0.7/path`.
+    /// The address as it was registered, such as `10.0.0.7:8000` or `http://10.0.0.7/path`.
     public var endpoint: String { json.member("endpoint")?.member("value")?.stringValue ?? "" }
-    /// What is spoken there.
+    /// The endpoint's protocol.
     public var type: EndpointType { EndpointType(rawValue: json.member("endpoint")?.member("type")?.stringValue ?? "") }
-    /// Whether it can be used, in its own words.
+    /// The status as it was registered.
     public var status: InstanceStatus { InstanceStatus(rawValue: string("status") ?? "") }
-    /// Whether the DNS answers instances of this status.
+    /// Whether the status is `UP` in any letter case, or empty. Only such instances resolve in DNS.
     public var isUp: Bool { status.rawValue.isEmpty || status.rawValue.uppercased() == "UP" }
-    /// What it was tagged with.
+    /// The instance's tags.
     public var tags: [String] { texts("tags") }
-    /// How long it lives without a heartbeat; nil when it stays until it is deregistered.
+    /// How long the instance lives without a heartbeat, or nil if it stays until it is deregistered.
     public var lease: Duration? { seconds("ttl") }
-    /// How long an answer about it may be cached; nil: as long as the server says.
+    /// The TTL of the instance's DNS records, or nil for the server's default.
     public var answerTTL: Duration? { seconds("ttl_answer") }
     /// The priority of its SRV record.
     public var priority: Int { json.member("priority")?.int64Value.map { Int($0) } ?? 0 }
@@ -39,44 +39,44 @@ public struct ServiceInstance: Hashable, Identifiable, Sendable {
     public var weight: Int { json.member("weight")?.int64Value.map { Int($0) } ?? 0 }
     /// The text of its TXT record.
     public var text: String { string("text") ?? "" }
-    /// What its owner keeps with it.
+    /// The JSON metadata stored with the instance.
     public var metadata: JSONValue? { json.member("metadata") }
-    /// When it was renewed last, as RFC 3339 writes times.
+    /// The time of the last heartbeat, in RFC 3339 format.
     public var lastHeartbeat: String? { string("last_heartbeat") }
-    /// The names at which the DNS answers with it.
+    /// The DNS names that resolve to the instance.
     public var names: [String] { texts("dns_names") }
-    /// Why the DNS does not answer with it; nil when it does, or nothing is known.
+    /// The reason that the instance does not resolve in DNS, if the server reported one.
     public var silence: String? { string("dns_reason") }
 
-    /// By their documents.
+    /// Compares the JSON documents.
     public static func == (one: Self, other: Self) -> Bool { one.json == other.json }
 
-    /// By the id.
+    /// Hashes the ID.
     public func hash(into hasher: inout Hasher) { hasher.combine(id) }
 }
 
-/// Whether an instance can be used. Servers may know more words than these.
+/// The status of an instance. Servers may report values other than the predefined ones.
 public struct InstanceStatus: RawRepresentable, Hashable, Sendable {
-    /// The word as it is sent.
+    /// The status as it appears in JSON.
     public let rawValue: String
 
-    /// Any word.
+    /// Creates a status from any string.
     public init(rawValue: String) { self.rawValue = rawValue }
 
-    /// It can be used, and the DNS answers with it.
+    /// The instance is ready for traffic and resolves in DNS.
     public static let up = InstanceStatus(rawValue: "UP")
-    /// It will be up.
+    /// The instance is not ready for traffic yet.
     public static let starting = InstanceStatus(rawValue: "STARTING")
-    /// It was taken out of service, and stays registered without heartbeats.
+    /// The instance was taken out of service. It stays registered without heartbeats.
     public static let outOfService = InstanceStatus(rawValue: "OUT_OF_SERVICE")
 }
 
-/// What an instance speaks. The DNS has names like `_web._tcp` and `_web._udp` by it.
+/// The protocol of an endpoint. It selects SRV names such as `_web._tcp` and `_web._udp`.
 public struct EndpointType: RawRepresentable, Hashable, Sendable {
-    /// The word as it is sent.
+    /// The type as it appears in JSON.
     public let rawValue: String
 
-    /// Any word.
+    /// Creates a type from any string.
     public init(rawValue: String) { self.rawValue = rawValue }
 
     /// Anything over TCP.
@@ -87,6 +87,6 @@ public struct EndpointType: RawRepresentable, Hashable, Sendable {
     public static let http = EndpointType(rawValue: "http")
     /// HTTP over TLS.
     public static let https = EndpointType(rawValue: "https")
-    /// Something else.
+    /// A user-defined protocol.
     public static let user = EndpointType(rawValue: "user")
 }

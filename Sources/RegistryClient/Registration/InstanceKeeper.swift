@@ -1,31 +1,31 @@
 import Basics
 import Synchronization
 
-/// Holds one registration: heartbeats within a third of the lease, registers again when it is gone, turns to the next
-/// server when one does not answer, and waits out that none does.
+/// Keeps one instance registered. It sends a heartbeat within each third of the lease, re-registers a lost instance,
+/// fails over between servers, and retries while none is reachable.
 final class InstanceKeeper: Sendable {
     private struct State {
         var wanted: NewInstance
         var lease: Duration?
-        /// When the newest request that the server granted was sent: the lease counts from then at the earliest.
+        /// When the last successful request was sent, which is the earliest time the current lease can have started.
         var renewed: Duration
-        /// A heartbeat for it is under way.
+        /// Whether a heartbeat is in flight.
         var isBeating = false
-        /// The last heartbeat failed: until one comes through it has a request of its own, so that those who try in
-        /// vain do not all send for all.
+        /// Whether the last heartbeat failed. Until one succeeds, this instance is not batched, so that during an
+        /// outage each retry does not carry every other ID.
         var isAlone = false
         var isOver = false
     }
 
-    /// What the first registration came to.
+    /// The result of the first registration.
     let grant: RegdnsClient.Grant
     var id: String { grant.id }
     private let client: RegdnsClient
     private let state: Mutex<State>
-    /// What is registered changes by one request at a time, so that an older wish never wins.
+    /// Serializes registration requests, so that an older one never overwrites a newer one.
     private let turn = Turns(1)
 
-    /// An instance without a lease is only watched for its loss, as if it had this one.
+    /// The assumed lease of a permanent instance, whose heartbeats only detect that it was lost.
     private static let watch: Duration = .seconds(30)
 
     private init(_ client: RegdnsClient, _ wanted: NewInstance, _ made: Made) {
@@ -45,7 +45,7 @@ final class InstanceKeeper: Sendable {
     private struct Made {
         let grant: RegdnsClient.Grant
         let sent: Duration
-        /// The longer lease that was needed.
+        /// The longer lease that was requested because the first was too short, if any.
         var askedLease: Duration?
     }
 
@@ -54,7 +54,8 @@ final class InstanceKeeper: Sendable {
         InstanceKeeper(client, wanted, try await register(wanted, client))
     }
 
-    /// A lease that ends before the answer is here cannot be kept: then one is asked for that is long enough.
+    /// Registers an instance. If its lease is shorter than the round trip, registers it again with a lease of four
+    /// round trips.
     private static func register(_ wanted: NewInstance, _ client: RegdnsClient) async throws(RegdnsError) -> Made {
         let sent = client.time.now()
         let grant = try await client.registerOnce(wanted)
@@ -77,7 +78,7 @@ final class InstanceKeeper: Sendable {
         }
     }
 
-    /// Changes what is registered, now and whenever it is registered again.
+    /// Updates the registration. The change also applies to later re-registrations.
     func change(_ change: @Sendable (inout NewInstance) -> Void) async throws(RegdnsError) {
         try await turn.take { () async throws(RegdnsError) in
             var wanted = self.wanted
@@ -91,12 +92,12 @@ final class InstanceKeeper: Sendable {
         }
     }
 
-    /// It is not registered again any more when this returns.
+    /// Stops the renewals. No re-registration happens after this returns.
     func end() async { await turn.take { state.withLock { $0.isOver = true } } }
 
-    // MARK: Holding
+    // MARK: Heartbeats
 
-    /// Holds it until the task is cancelled.
+    /// Sends heartbeats until the task is cancelled.
     func hold() async {
         client.company.join(self)
         defer { client.company.leave(self) }
@@ -116,13 +117,12 @@ final class InstanceKeeper: Sendable {
         }
     }
 
-    /// Two or three heartbeats fit into a lease. Their times differ, so that those who began together do not go on
-    /// together; and after failures there are no more of them than otherwise, so that a server that comes back is not
-    /// run over.
+    /// Returns the delay until the next heartbeat, about a third of the lease. Jitter spreads out instances that
+    /// started together. Retries back off up to the same interval, so that a recovering server is not overwhelmed.
     private func pause(after failures: Int) -> Duration {
         let (lease, renewed, isBeating) = state.withLock { ($0.lease ?? Self.watch, $0.renewed, $0.isBeating) }
         let third = lease / 3 * Double.random(in: 0.75...1)
-        // Somebody else's request has it along, and may fail.
+        // Another instance's batch includes this one and may fail, so check again soon.
         if isBeating { return third / 8 }
         guard failures == 0 else {
             let soon = Duration.milliseconds(250) * (1 << min(failures, 10))
@@ -131,9 +131,9 @@ final class InstanceKeeper: Sendable {
         return max(.zero, renewed + third - client.time.now())
     }
 
-    /// Begins with a heartbeat, if it is time for one.
+    /// Marks a heartbeat as in flight if one is due, and returns whether it did.
     ///
-    /// - Parameter asCompany: by another one's request, which may be earlier.
+    /// - Parameter asCompany: Whether it joins another instance's request, which allows it to be sent earlier.
     func begin(at now: Duration, asCompany: Bool) -> Bool {
         state.withLock { state in
             let age = (state.lease ?? Self.watch) / (asCompany ? 8 : 5)
@@ -145,7 +145,7 @@ final class InstanceKeeper: Sendable {
         }
     }
 
-    /// - Parameter sent: when the heartbeat was sent that came through; nil when none did.
+    /// - Parameter sent: When the successful heartbeat was sent, or nil if it failed.
     private func end(_ sent: Duration?) {
         state.withLock { state in
             (state.isBeating, state.isAlone) = (false, sent == nil)
@@ -160,7 +160,7 @@ final class InstanceKeeper: Sendable {
         let company = isAlone ? [self] : client.company.begin(with: self, at: sent)
         let gone: [String]
         do throws(RegdnsError) {
-            // All servers are asked before a lease is over.
+            // Leave enough time to try every server before the shortest lease expires.
             let time = company.map { $0.lease ?? Self.watch }.min() ?? Self.watch
             gone = try await client.renew(company.map(\.id), client.servers.answering(within: time / 3))
         } catch {
@@ -175,7 +175,7 @@ final class InstanceKeeper: Sendable {
         if lost.contains(id) { try await restore() }
     }
 
-    /// Registers it again after it was gone.
+    /// Re-registers the instance after the server has lost it.
     private func restore() async throws(RegdnsError) {
         defer { state.withLock { $0.isBeating = false } }
         try await turn.take { () async throws(RegdnsError) in
@@ -185,7 +185,8 @@ final class InstanceKeeper: Sendable {
         }
     }
 
-    /// The same when another one's request has found out. After a failure its own next heartbeat does.
+    /// Re-registers the instance after another instance's batch found it missing. On failure, its own next heartbeat
+    /// retries.
     private func restoreForOther() async {
         do throws(RegdnsError) {
             try await client.renewals.take { () async throws(RegdnsError) in try await restore() }
@@ -196,6 +197,6 @@ final class InstanceKeeper: Sendable {
 }
 
 extension RegdnsClient {
-    /// The server that is asked first.
+    /// The URL of the preferred server.
     var server: String { servers.current.address.description }
 }

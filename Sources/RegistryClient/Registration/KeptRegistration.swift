@@ -1,8 +1,8 @@
-/// A registration that its client keeps: it sends heartbeats, and registers again when the registration is gone, as
-/// after a restart of a server without data.
+/// A registration that the client keeps alive. It sends heartbeats, and registers again if the server loses the
+/// instance, for example after a restart without persistence.
 ///
-/// Call ``deregister()`` at the end. When the last reference to it goes without that, heartbeats end, and the
-/// registration ends with its lease.
+/// Call ``deregister()`` when you are done. If the object is released first, heartbeats stop and the instance expires
+/// with its lease.
 public final class KeptRegistration: Sendable {
     private let client: RegdnsClient
     private let keeper: InstanceKeeper
@@ -18,26 +18,27 @@ public final class KeptRegistration: Sendable {
 
     /// The instance's id.
     public var id: String { keeper.id }
-    /// How long it lives without a heartbeat; nil when it stays until it is deregistered.
+    /// The granted lease, or nil if the instance stays until it is deregistered.
     public var lease: Duration? { keeper.lease }
-    /// What the server made of it.
+    /// The result of the first registration.
     package var grant: RegdnsClient.Grant { keeper.grant }
-    /// What is registered.
+    /// The instance as currently registered.
     public var instance: NewInstance { keeper.wanted }
 
-    /// Changes the status, which it keeps when it has to be registered again.
+    /// Changes the status. The new status also applies to later re-registrations.
     public func setStatus(_ status: InstanceStatus) async throws(RegdnsError) {
         try await update { $0.status = status }
     }
 
-    /// Changes anything but id and service.
+    /// Changes any property except the ID and the service.
     ///
     /// - Throws: `gone` after ``deregister()``.
     public func update(_ change: @Sendable (inout NewInstance) -> Void) async throws(RegdnsError) {
         try await keeper.change(change)
     }
 
-    /// Ends it. This is done also when the task that asks for it is cancelled, and takes ten seconds at most.
+    /// Stops the heartbeats and deregisters the instance. It runs even if the calling task is cancelled, and takes at
+    /// most ten seconds.
     public func deregister() async throws(RegdnsError) {
         let (client, keeper, holding) = (client, keeper, holding)
         let ended = Task { () async -> Result<Void, RegdnsError> in
@@ -55,7 +56,7 @@ public final class KeptRegistration: Sendable {
 }
 
 extension RegdnsClient {
-    /// The same for who has to be done within a time.
+    /// Returns a copy of the client whose timeouts allow trying every server within `time`.
     func answering(within time: Duration) -> RegdnsClient {
         var client = self
         client.servers = servers.answering(within: time)
@@ -64,13 +65,13 @@ extension RegdnsClient {
 
     /// Registers an instance and keeps it registered until ``KeptRegistration/deregister()``.
     ///
-    /// - Throws: at once when no server can be had, or the first one that answers refuses. ``keepRegistered(_:)``
-    ///   waits.
+    /// - Throws: Without retrying, if no server is reachable or one rejects the registration. Use
+    ///   ``keepRegistered(_:)`` to wait for a server.
     public func register(_ instance: NewInstance) async throws(RegdnsError) -> KeptRegistration {
         let outcome = Outcome<Result<KeptRegistration, RegdnsError>>()
         Task {
             let result = await attempt(instance)
-            // The server may have it although nobody waits for its answer any more.
+            // If the caller was cancelled, undo a registration that succeeded anyway.
             if !outcome.end(result), case .success(let registration) = result { await registration.endQuietly() }
         }
         guard let result = await outcome.value() else { throw Self.unwanted }
@@ -88,8 +89,8 @@ extension RegdnsClient {
         }
     }
 
-    /// Registers for a scope. When the task is cancelled meanwhile, nothing is left of it at the return, as a program
-    /// may end then.
+    /// Registers an instance. If the task is cancelled meanwhile, deregisters it before returning, because the process
+    /// may be about to exit.
     private func registerForScope(_ instance: NewInstance) async throws(RegdnsError) -> KeptRegistration {
         let client = answering(within: ServerLinks.patience * 2)
         let registration = try await Task { await client.attempt(instance) }.value.get()
@@ -98,8 +99,8 @@ extension RegdnsClient {
         throw Self.unwanted
     }
 
-    /// Registers an instance for as long as the body runs. It is deregistered when that has returned or thrown, also
-    /// when the task is cancelled.
+    /// Keeps an instance registered while `body` runs. It is deregistered when `body` returns or throws, even if the
+    /// task is cancelled.
     public nonisolated(nonsending) func withRegistration<Result>(
         _ instance: NewInstance, _ body: (KeptRegistration) async throws -> Result
     ) async throws -> Result {
@@ -114,10 +115,10 @@ extension RegdnsClient {
         }
     }
 
-    /// Keeps an instance registered until the task is cancelled, and deregisters it then. It also waits for a server
-    /// that can be had, so that a program may start before its registry.
+    /// Keeps an instance registered until the task is cancelled, then deregisters it. It waits for a reachable server,
+    /// so a program can start before its registry.
     ///
-    /// - Throws: when a server refuses the registration.
+    /// - Throws: If a server rejects the registration.
     public func keepRegistered(_ instance: NewInstance) async throws(RegdnsError) {
         var pause: Duration = .milliseconds(500)
         while !Task.isCancelled {
@@ -137,7 +138,7 @@ extension RegdnsClient {
 }
 
 extension KeptRegistration {
-    /// Ends it where nobody could do anything about a failure.
+    /// Deregisters the instance, and reports a failure as a notice instead of throwing.
     func endQuietly() async {
         do throws(RegdnsError) {
             try await deregister()

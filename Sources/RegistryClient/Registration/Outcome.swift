@@ -1,18 +1,18 @@
 import Synchronization
 
-/// What work of its own task comes to, for somebody who need not wait for it to the end.
+/// A one-shot result of an unstructured task. The waiter can be cancelled while the task keeps running.
 final class Outcome<Value: Sendable>: Sendable {
     private enum State {
         case open
         case awaited(CheckedContinuation<Value?, Never>)
         case done(Value)
-        /// Nobody waits any more.
+        /// The waiter was cancelled.
         case left
     }
 
     private let state = Mutex(State.open)
 
-    /// False when nobody wants it any more.
+    /// Delivers the value. Returns false if the waiter was cancelled.
     func end(_ value: Value) -> Bool {
         let (waiter, isWanted) = state.withLock { state -> (CheckedContinuation<Value?, Never>?, Bool) in
             switch state {
@@ -29,7 +29,7 @@ final class Outcome<Value: Sendable>: Sendable {
         return isWanted
     }
 
-    /// The value when it is here; nil when the task that waits is cancelled before.
+    /// Waits for the value, or returns nil if the task is cancelled first.
     nonisolated(nonsending) func value() async -> Value? {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in

@@ -1,25 +1,25 @@
 #if ServiceLifecycle
     public import ServiceLifecycle
 
-    /// A registration as a service of a `ServiceGroup`: there while the group runs, and deregistered when it is told to
-    /// stop. Services that stand after it in the group stop before it.
+    /// A `ServiceGroup` service that keeps an instance registered while the group runs and deregisters it on shutdown.
+    /// Services listed after it stop before it.
     ///
-    /// It is here with the package's trait `ServiceLifecycle`.
+    /// Requires the package trait `ServiceLifecycle`.
     public struct RegistrationService: Service {
         private let instance: NewInstance
         private let client: RegdnsClient
 
         /// - Parameters:
-        ///   - instance: is registered as soon as a server can be had.
-        ///   - client: may have other uses as well.
+        ///   - instance: The instance, which is registered as soon as a server is reachable.
+        ///   - client: The client to use. It can be shared with other code.
         public init(_ instance: NewInstance, with client: RegdnsClient) {
             self.instance = instance
             self.client = client
         }
 
-        /// Returns when it is deregistered.
+        /// Runs until shutdown and returns after deregistering.
         ///
-        /// - Throws: ``RegdnsError`` when a server refuses the registration.
+        /// - Throws: ``RegdnsError`` if a server rejects the registration.
         public func run() async throws {
             try await cancelWhenGracefulShutdown { try await client.keepRegistered(instance) }
         }

@@ -4,13 +4,13 @@ package import HTTPClient
 /// The base URL of a server's HTTP listener.
 package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     package let origin: HTTPOrigin
-    /// Path before every route, without a slash at its end; usually empty.
+    /// The path prefix for all routes, without a trailing slash. Usually empty.
     package let prefix: String
 
-    /// Where a server listens unless it is told otherwise.
+    /// The default server URL.
     package static let usual = "http://127.0.0.1:8080"
 
-    /// Reads `http://HOST[:PORT][/PATH]`, or the same with `https`; without a scheme `http` is meant.
+    /// Parses `http://HOST[:PORT][/PATH]` or its `https` form. The scheme defaults to `http`.
     package init(_ text: String) throws(RegdnsError) {
         let full = text.contains("://") ? text : "http://" + text
         let scheme = full.prefix { $0 != ":" }.lowercased()
@@ -29,9 +29,9 @@ package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
     package var description: String { "\(origin)\(prefix)" }
 }
 
-/// Parts of request targets.
+/// Percent-encoding for request targets.
 package enum PathText {
-    /// The text as one part of a path or of a query: every byte but RFC 3986's unreserved ones is escaped.
+    /// Encodes text as one path segment or query value, escaping all but RFC 3986's unreserved characters.
     package static func part(_ text: String) -> String {
         String(decoding: PercentText.encode(text.utf8, where: PercentText.isUnreserved), as: UTF8.self)
     }

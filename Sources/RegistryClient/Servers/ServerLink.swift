@@ -3,10 +3,10 @@ package import HTTPClient
 package import NIOHTTP1
 package import TLS
 
-/// One server as a client asks it: with its token, over connections that are kept.
+/// The client for one server: its address, credentials and connection pool.
 package struct ServerLink: Sendable {
     package let address: ServerAddress
-    /// From connecting to the last octet of a reply.
+    /// The timeout for a request, from connecting to the last byte of the response.
     package var deadline: Duration
     /// The namespace that every request selects with the `X-Regdns-Namespace` header. Nil sends no header.
     package var namespace: String?
@@ -17,12 +17,12 @@ package struct ServerLink: Sendable {
     private let turns: Turns
 
     /// - Parameters:
-    ///   - token: sent as a bearer; nil sends none.
-    ///   - namespace: sent as `X-Regdns-Namespace`; nil sends no such header. Validate it with `isNamespace`.
-    ///   - tls: for a server with `https`.
-    ///   - connections: for requests at one time, which are kept for the next ones; further requests wait. 0: there is
-    ///     a new one for each request.
-    ///   - name: what it calls itself in `User-Agent`.
+    ///   - token: The bearer token, if any.
+    ///   - namespace: The value for `X-Regdns-Namespace`, if any. Validate it with `isNamespace`.
+    ///   - tls: The TLS configuration for an `https` server.
+    ///   - connections: The limit on concurrent requests and pooled connections; further requests wait. 0 means no
+    ///     limit and a new connection per request.
+    ///   - name: The `User-Agent` header.
     package init(
         _ address: ServerAddress, token: String?, namespace: String? = nil, tls: ClientTLS?, deadline: Duration,
         connections: Int, name: String = "regdns-client"
@@ -36,7 +36,7 @@ package struct ServerLink: Sendable {
         turns = Turns(connections > 0 ? connections : .max)
     }
 
-    /// Whether a text can be sent as a token.
+    /// Returns whether the text can be sent as a bearer token.
     package static func isToken(_ text: String) -> Bool {
         !text.isEmpty && !text.contains { $0.isNewline || !$0.isASCII }
     }
@@ -48,13 +48,13 @@ package struct ServerLink: Sendable {
             && !bytes.contains { $0 < 0x20 || $0 == 0x7f }
     }
 
-    /// Requests and connections since the start.
+    /// Cumulative request and connection counters.
     package var counts: HTTPAgent.Counts { agent.counts }
 
-    /// Sends a request and reads the whole reply, whatever its status is. It may reach the server twice, so that only
-    /// what may be repeated is for here.
+    /// Sends a request and returns the whole response, whatever its status. The request may be retried, so it must be
+    /// idempotent.
     ///
-    /// - Parameter type: of the body.
+    /// - Parameter type: The content type of the body.
     package func send(
         _ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil, type: String = "application/json"
     ) async throws(RegdnsError) -> HTTPReply {
@@ -73,10 +73,10 @@ package struct ServerLink: Sendable {
         return reply
     }
 
-    /// Sends a GET and returns when the head of the reply is here. Whoever has the body reads it at his pace, and calls
-    /// `finish` when he needs no more of it.
+    /// Sends a GET and returns the response head and a streaming body. The caller must call `finish` on the body when
+    /// done.
     ///
-    /// - Parameter silence: how long the server may send nothing.
+    /// - Parameter silence: The timeout for each read of the body.
     package func open(
         _ path: String, headers: HTTPHeaders, silence: Duration
     ) async throws(RegdnsError) -> (HTTPResponseHead, HTTPBody) {
@@ -108,7 +108,7 @@ package struct ServerLink: Sendable {
         return request
     }
 
-    /// Why a call, or the rest of a reply's body, cannot be had.
+    /// Converts an HTTP client error.
     package func failure(_ failure: HTTPFailure) -> RegdnsError {
         switch failure.kind {
         case .cancelled: self.failure(.cancelled, failure.why)
@@ -135,9 +135,9 @@ package struct ServerLink: Sendable {
 
     private static let namespaceHeader = "X-Regdns-Namespace"
 
-    // MARK: Replies
+    // MARK: Responses
 
-    /// The reply, if it says that what was asked for is done.
+    /// Returns the response if it is successful, and otherwise throws the error that it describes.
     package func accepted(_ reply: HTTPReply) throws(RegdnsError) -> HTTPReply {
         guard reply.status >= 300 else { return reply }
         // regdns and Go servers respond to plain HTTP on a TLS port with one line of text that mentions HTTPS.
@@ -147,7 +147,7 @@ package struct ServerLink: Sendable {
         }
         let json = try? JSONValue.parse(reply.body)
         let words = json?.member("Error")?.stringValue ?? Self.line(reply) ?? "status \(reply.status)"
-        // Servers of before have the reason in the head alone.
+        // Older servers send the reason only in the header.
         let reason = json?.member("detail")?.stringValue ?? reply.headers.first(name: "Error-Detail")
         let detail = reason.map { $0 == words ? "" : " (\($0))" } ?? ""
         let code: RegdnsError.Code =
@@ -160,7 +160,7 @@ package struct ServerLink: Sendable {
         throw failure(code, words + detail, status: reply.status)
     }
 
-    /// What a reply in plain text says, as that of a port which speaks HTTPS to those who do not.
+    /// Returns the body of a one-line plain text response, such as a TLS port's reply to plain HTTP.
     private static func line(_ reply: HTTPReply) -> String? {
         let type = reply.headers.first(name: "Content-Type")?.lowercased()
         guard type?.hasPrefix("text/plain") == true else { return nil }
@@ -169,7 +169,7 @@ package struct ServerLink: Sendable {
         return line.isEmpty || text[line.endIndex...].contains { !$0.isWhitespace } ? nil : String(line)
     }
 
-    /// The JSON of a reply that says that what was asked for is done.
+    /// Returns the JSON body of a successful response.
     package func document(_ reply: HTTPReply) throws(RegdnsError) -> JSONValue {
         let reply = try accepted(reply)
         do {
@@ -179,7 +179,7 @@ package struct ServerLink: Sendable {
         }
     }
 
-    /// - Parameter why: follows the words "the response".
+    /// - Parameter why: The problem, phrased to follow "the response".
     package func unexpected(_ reply: HTTPReply, _ why: String) -> RegdnsError {
         failure(.refused, "the response (status \(reply.status)) \(why)", status: reply.status)
     }

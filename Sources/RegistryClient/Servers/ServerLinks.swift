@@ -2,15 +2,14 @@ package import HTTPClient
 package import NIOHTTP1
 import Synchronization
 
-/// The servers that a client may ask, each of which serves the same registry. They are tried in turn, and the one that
-/// has answered is asked first from then on.
+/// Fails over between the servers of one cluster. They are tried in order, starting with the last one that responded.
 package struct ServerLinks: Sendable {
-    /// How long a server may take while there are others to ask.
+    /// The timeout per server while others remain to be tried.
     static let patience: Duration = .seconds(5)
 
     package private(set) var links: [ServerLink]
     private let report: @Sendable (RegdnsNotice) -> Void
-    /// Which one is asked first. Copies share it.
+    /// The index of the preferred server, shared between copies.
     private let first = Place()
 
     private final class Place: Sendable {
@@ -18,8 +17,8 @@ package struct ServerLinks: Sendable {
     }
 
     /// - Parameters:
-    ///   - first: the one to be asked first.
-    ///   - report: hears of servers that fail while another one answers.
+    ///   - first: The server to try first.
+    ///   - report: Called for each server that failed before another one responded.
     package init(_ first: ServerLink, others: [ServerLink], report: @escaping @Sendable (RegdnsNotice) -> Void) {
         links = [first] + others
         self.report = report
@@ -27,10 +26,11 @@ package struct ServerLinks: Sendable {
 
     package var count: Int { links.count }
 
-    /// The one that is asked first.
+    /// The preferred server.
     package var current: ServerLink { links[first.index.withLock { $0 }] }
 
-    /// The same servers for who has to be done within a time, also when only the last one answers.
+    /// Returns a copy that divides `time` between the servers, with at least two seconds each, so that all can be
+    /// tried.
     func answering(within time: Duration) -> ServerLinks {
         var servers = self
         let share = max(.seconds(2), time / count)
@@ -38,15 +38,15 @@ package struct ServerLinks: Sendable {
         return servers
     }
 
-    /// Gives up one that fails for the next, unless somebody has done so.
+    /// Switches from a failed server to the next, unless another task already has.
     func moveOn(from link: ServerLink) {
         first.index.withLock { if links[$0].address == link.address { $0 = ($0 + 1) % links.count } }
     }
 
-    /// Sends a request to the first server that is able to answer it. What an earlier one may have done of it is done
-    /// again, so only requests that may be repeated are for here.
+    /// Sends a request to each server in order until one is available. A failed server may still have executed it, so
+    /// it must be idempotent.
     ///
-    /// - Returns: the reply, whatever its status is, and whose it is.
+    /// - Returns: The response, whatever its status, and the server that sent it.
     package func send(
         _ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil
     ) async throws(RegdnsError) -> (reply: HTTPReply, link: ServerLink) {
@@ -59,7 +59,7 @@ package struct ServerLinks: Sendable {
             if !isLast { link.deadline = min(link.deadline, Self.patience) }
             do throws(RegdnsError) {
                 let reply = try await link.send(method, path, json: body)
-                // 503 is a server that hangs, stops, or has lost its store: another one may be better off.
+                // On a 503 the server is hung, stopping or cut off from its store, so try the next one.
                 guard reply.status == 503 else {
                     settle(index, after: failures)
                     return (reply, link)
@@ -85,7 +85,7 @@ package struct ServerLinks: Sendable {
         }
     }
 
-    /// Why no server answers, as one failure.
+    /// Combines the errors of all servers into one.
     private func joined(_ failures: [RegdnsError]) -> RegdnsError {
         if let only = failures.first, failures.count == 1 { return only }
         return RegdnsError(

@@ -1,12 +1,12 @@
-/// Why bytes are not the values they should be.
+/// An error in decoding the binary format of `ByteWriter`.
 package enum ByteError: Error, Hashable, Sendable {
-    /// They end where more was announced.
+    /// The input is truncated.
     case short(offset: Int)
-    /// A value that has another, canonical encoding, or that cannot be: which field, and where it ended.
+    /// A value is invalid or not canonically encoded. Carries the field and the offset at which it ended.
     case malformed(ByteField, offset: Int)
 }
 
-/// The part of a message that is wrong. Formats add their own.
+/// Names the malformed field in a `ByteError`. Each format defines its own constants.
 package struct ByteField: Hashable, Sendable, CustomDebugStringConvertible {
     package let name: String
 
@@ -19,7 +19,7 @@ package struct ByteField: Hashable, Sendable, CustomDebugStringConvertible {
     package static let registration = ByteField("registration")
 }
 
-/// Parses bytes. Refuses what `ByteWriter` would have written otherwise, so that every value has one encoding.
+/// Decodes the output of `ByteWriter`. Rejects non-canonical input, so that every value has exactly one encoding.
 package struct ByteReader: Sendable {
     private let bytes: [UInt8]
     package private(set) var offset = 0
@@ -42,7 +42,7 @@ package struct ByteReader: Sendable {
         var shift: UInt64 = 0
         while true {
             let byte = try byte()
-            // The tenth byte holds the last bit alone; a zero byte at the end says nothing.
+            // The tenth byte may hold only the top bit, and a trailing zero byte is non-canonical.
             guard shift < 63 || byte <= 1, byte != 0 || shift == 0 else { throw malformed(.varint) }
             value |= UInt64(byte & 0x7f) << shift
             if byte < 0x80 { return value }
@@ -50,7 +50,7 @@ package struct ByteReader: Sendable {
         }
     }
 
-    /// A number of things that take at least one byte each.
+    /// Reads an element count. Each element takes at least one byte, so a count above `remaining` is rejected.
     package mutating func count() throws(ByteError) -> Int {
         let value = try varint()
         guard value <= UInt64(remaining) else { throw .short(offset: offset) }
@@ -84,7 +84,7 @@ package struct ByteReader: Sendable {
 
     package mutating func string() throws(ByteError) -> [UInt8] { try raw(count()) }
 
-    /// Whether a text comes next, and behind it the reader is.
+    /// Consumes the next string and returns whether it equals `text`.
     mutating func has(_ text: String) throws(ByteError) -> Bool {
         let count = try count()
         defer { offset += count }

@@ -1,7 +1,7 @@
-/// Composes bytes of values: those of kept rows, and of frames between nodes.
+/// Encodes values in the binary format used for persisted rows and replication frames.
 ///
-/// Numbers are varints (seven bits a byte, lowest first, in as few bytes as possible) or eight bytes, lowest first;
-/// texts and byte strings follow their length.
+/// Numbers are either minimal varints (seven bits per byte, least significant first) or eight little-endian bytes.
+/// Strings and byte arrays are length-prefixed.
 package struct ByteWriter: Sendable {
     package private(set) var bytes: [UInt8] = []
 
@@ -18,10 +18,10 @@ package struct ByteWriter: Sendable {
         bytes.append(UInt8(rest))
     }
 
-    /// A number below zero counts as zero.
+    /// Writes a varint. Negative values are written as zero.
     package mutating func varint(_ value: Int) { varint(UInt64(max(value, 0))) }
 
-    /// Small numbers of either sign in few bytes: 0, -1, 1, -2, …
+    /// Writes a ZigZag varint, which keeps small values of either sign short: 0, -1, 1, -2, …
     package mutating func signed(_ value: Int) {
         let wide = Int64(value)
         varint(UInt64(bitPattern: wide << 1 ^ wide >> 63))

@@ -1,6 +1,6 @@
 import DNSWire
 
-/// A point of time split into the parts of a UTC date, for the texts that the doors show.
+/// A point in time as UTC date components, for formatting timestamps in API responses.
 package struct CivilTime: Equatable, Sendable {
     package let year: Int
     /// 1 to 12.
@@ -14,7 +14,7 @@ package struct CivilTime: Equatable, Sendable {
     /// 0 is Sunday.
     package let weekday: Int
 
-    /// - Parameter unixMilliseconds: since 1970; before that is shown as 1970, past the year 9999 as its end.
+    /// - Parameter unixMilliseconds: Milliseconds since 1970, clamped to the years 1970 to 9999.
     package init(unixMilliseconds: Int64) {
         let bounded = min(max(unixMilliseconds, 0), 253_402_300_799_999)
         let days = Int(bounded / 86_400_000)
@@ -28,7 +28,7 @@ package struct CivilTime: Equatable, Sendable {
         weekday = (days + 4) % 7
     }
 
-    /// RFC 3339 with as many digits of the fraction as it needs, as Go writes times: `2026-01-02T03:04:05.06Z`.
+    /// The time in RFC 3339 format without trailing zeros in the fraction, as Go writes it: `2026-01-02T03:04:05.06Z`.
     package var rfc3339: String {
         var text = "\(year)-\(two(month))-\(two(day))T\(two(hour)):\(two(minute)):\(two(second))"
         if millisecond > 0 {
@@ -39,7 +39,8 @@ package struct CivilTime: Equatable, Sendable {
         return text + "Z"
     }
 
-    /// The milliseconds since 1970 of a time in RFC 3339 with any zone, what is smaller cut off; nil for other texts.
+    /// Parses an RFC 3339 time with any UTC offset into milliseconds since 1970, truncating finer digits. Returns nil
+    /// if the text is malformed.
     package static func unixMilliseconds(rfc3339 text: String) -> Int64? {
         let octets = Array(text.utf8)
         func number(_ place: Range<Int>) -> Int64? {
@@ -70,7 +71,7 @@ package struct CivilTime: Equatable, Sendable {
         return (((days * 24 + hour) * 60 + minute - offset) * 60 + second) * 1000 + thousandths
     }
 
-    /// The date of an HTTP `Date` field (RFC 9110 §5.6.7, IMF-fixdate).
+    /// The time as the value of an HTTP `Date` header (RFC 9110 §5.6.7, IMF-fixdate).
     package var httpDate: String {
         let weekdays = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]

@@ -1,19 +1,20 @@
 package import DNSWire
 
-/// Which domains are whose: a name, and the key that spells it, belongs to the closest domain at or above it.
+/// Maps domains to the namespaces that own them. A DNS name, or the key that corresponds to it, belongs to the closest
+/// enclosing domain.
 @usableFromInline
 package struct DomainOwners: Sendable {
-    /// By their numbers: the places in this list.
+    /// The namespaces. An owner is identified by its index in this array.
     package let namespaces: [Namespace]
-    /// The owners of all domains, in wire form.
+    /// The owner index of each domain, keyed by the domain in wire format.
     @usableFromInline let owners: [ArraySlice<UInt8>: Int]
-    /// The domain, where there is one alone, and its owner.
+    /// The domain and its owner, if exactly one domain is configured.
     @usableFromInline let only: (name: [UInt8], owner: Int)?
     private let numbers: [Namespace: Int]
-    /// The most labels that a domain has.
+    /// The label count of the deepest domain.
     private let labelsMax: Int
 
-    /// - Parameter tenants: no two have the same namespace or domain.
+    /// - Parameter tenants: The domains of each namespace. No namespace or domain may appear twice.
     package init(_ tenants: [(namespace: Namespace, domains: [OwnerName])]) {
         namespaces = tenants.map(\.namespace)
         var owners: [ArraySlice<UInt8>: Int] = [:]
@@ -30,13 +31,14 @@ package struct DomainOwners: Sendable {
 
     var isOneDomain: Bool { only != nil }
 
-    /// Nil: the namespace has no domain.
+    /// Returns the owner index of `namespace`, or nil if it has no domain.
     package func number(of namespace: Namespace) -> Int? {
-        // Most have one, and this is asked for every registration.
+        // Fast path: this runs for every registration, and most deployments have one namespace.
         namespaces.count == 1 ? (namespaces[0] == namespace ? 0 : nil) : numbers[namespace]
     }
 
-    /// The closest domain at or above a name in wire form: where it begins among the name's octets, and its owner.
+    /// Finds the closest enclosing domain of a wire-format name. Returns the domain's offset within `name` and its
+    /// owner.
     @inlinable
     package func closest(_ name: [UInt8]) -> (start: Int, owner: Int)? {
         var start = 0
@@ -51,10 +53,10 @@ package struct DomainOwners: Sendable {
         return nil
     }
 
-    /// The same for a key, whose path has the names of the root's side first and is not folded: where the rest begins
-    /// behind the domain, and the owner. The rest may be longer than names are.
+    /// Finds the closest enclosing domain of a key, whose path lists labels root first and is not case-folded. Returns
+    /// the offset in `key` just after the domain, and the owner. The rest of the key may exceed DNS name limits.
     ///
-    /// - Parameter pathStart: where the path begins in the key, behind a slash.
+    /// - Parameter pathStart: The offset in `key` at which the path starts, just after a slash.
     func closest(ofKey key: [UInt8], from pathStart: Int) -> (end: Int, owner: Int)? {
         var labels: [ArraySlice<UInt8>] = []
         var start = pathStart
@@ -70,7 +72,7 @@ package struct DomainOwners: Sendable {
             name += label
         }
         name.append(0)
-        // Each label has its length in a name where it has its slash in a path.
+        // Each label takes one extra byte in both forms (a length in a name, a slash in a path), so lengths carry over.
         return closest(name).map { (pathStart + name.count - $0.start - 1, $0.owner) }
     }
 }

@@ -1,11 +1,11 @@
-/// Where an endpoint value points, as far as the DNS can say it.
+/// The host and port of an endpoint value, if they can be represented in DNS records.
 ///
-/// Endpoint values are opaque text to the dialects. `host`, `host:port`, `[v6]:port` and `scheme://host[:port]/…` are
-/// understood; anything else stays registered and is not answered.
+/// The APIs treat endpoint values as opaque strings. The forms `host`, `host:port`, `[v6]:port` and
+/// `scheme://host[:port]/…` are recognized. An instance with any other value stays registered but does not resolve.
 package enum EndpointAddress: Equatable, Sendable {
-    /// What the DNS answers with; port 0 when the value names none and its scheme has none.
+    /// The host and port to serve. The port is 0 if the value has none and its scheme has no default.
     case understood(host: ServiceHost, port: Int)
-    /// Why the DNS cannot answer with the value.
+    /// The value cannot be served in DNS, for the given reason.
     case unusable(reason: String)
 
     package init(_ value: String) {
@@ -37,7 +37,7 @@ package enum EndpointAddress: Equatable, Sendable {
             }
             return with(host: inner, port: authority[authority.index(after: end)...], defaultPort: defaultPort)
         }
-        // More than one colon without brackets: an IPv6 address alone.
+        // More than one colon without brackets is a bare IPv6 address.
         if let colon = authority.firstIndex(of: ":"), authority.lastIndex(of: ":") != colon {
             return with(host: authority, port: "", defaultPort: defaultPort)
         }
@@ -71,7 +71,8 @@ package enum EndpointAddress: Equatable, Sendable {
         }
     }
 
-    /// What keeps a text from being a host name (RFC 1123 section 2.1, underscores allowed); nil when nothing does.
+    /// Returns why `text` is not a valid host name (RFC 1123 section 2.1, with underscores allowed), or nil if it is
+    /// valid.
     private static func hostNameFault(_ text: Substring) -> String? {
         if text.isEmpty { return "no host" }
         let name = text.hasSuffix(".") ? text.dropLast() : text

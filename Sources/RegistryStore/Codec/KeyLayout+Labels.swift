@@ -1,23 +1,25 @@
-// For `_nfc`: the standard library composes texts, but has no public name for it.
+// Needed for `_nfc`: the standard library implements NFC normalization but has no public API for it.
 @_spi(_Unicode) import Swift
 
-/// The DNS labels of original names.
+/// Conversion of service names, IDs and tags to DNS labels.
 extension KeyLayout {
-    /// Octets of a label (RFC 1035 section 2.3.4).
+    /// The maximum length of a label in bytes (RFC 1035 section 2.3.4).
     private static let labelMax = 63
     private static let hyphen = UInt8(ascii: "-")
 
-    /// The DNS label of an original name: lower-cased, and that is all when it is one then (`a-z 0-9 - _`). With
-    /// letters or digits of other scripts an A-label (`xn--…`, RFC 5890); else every other byte is `-`, and runs of
-    /// `-` collapse. Cut to 63 octets. Empty only for empty text.
+    /// Converts an arbitrary name to a DNS label.
+    ///
+    /// The name is lowercased and used as is if it contains only `a-z 0-9 - _`. A name with non-ASCII letters or digits
+    /// becomes an A-label (`xn--…`, RFC 5890). Otherwise each invalid byte becomes `-`, and runs of `-` are collapsed.
+    /// The result is truncated to 63 bytes, and is empty only if the name is empty.
     package static func dnsLabel(_ original: String) -> [UInt8] {
         let lower = original.utf8.map { (0x41...0x5a).contains($0) ? $0 + 32 : $0 }
         if isLabel(lower) { return lower }
         return aLabel(original) ?? asciiLabel(lower)
     }
 
-    /// The label of a lower-cased name whose every octet that a label cannot have is `-`, letters of other scripts
-    /// included; runs of `-` collapse.
+    /// Converts a lowercased name to a label by replacing each invalid byte, including non-ASCII ones, with `-` and
+    /// collapsing runs of `-`.
     package static func asciiLabel(_ lower: some Collection<UInt8>) -> [UInt8] {
         var label: [UInt8] = []
         for byte in lower {
@@ -29,7 +31,7 @@ extension KeyLayout {
         return label
     }
 
-    /// Whether a name is a DNS label as it is, and as questions are looked up: without capitals.
+    /// Returns whether `name` is already a valid label in lowercase, the form in which queries are looked up.
     package static func isLabel(_ name: ArraySlice<UInt8>) -> Bool {
         !name.isEmpty && name.count <= labelMax && name.allSatisfy(isLabelOctet)
     }
@@ -47,20 +49,20 @@ extension KeyLayout {
         }
     }
 
-    /// The A-label of a name; nil without letters or digits of other scripts.
+    /// Returns the A-label for a name, or nil if the name has no non-ASCII letters or digits.
     private static func aLabel(_ original: String) -> [UInt8]? {
         guard original.utf8.contains(where: { $0 >= 0x80 }) else { return nil }
         let hyphen: Unicode.Scalar = "-"
         var scalars: [Unicode.Scalar] = []
         for scalar in original.lowercased()._nfc {
-            // An A-label has no hyphen at its ends, and no underscore.
+            // An A-label cannot contain an underscore, or start or end with a hyphen.
             let mapped = isWordScalar(scalar) ? scalar : hyphen
             if mapped == hyphen, scalars.last ?? hyphen == hyphen { continue }
             guard scalars.count < labelMax else { break }
             scalars.append(mapped)
         }
         guard scalars.contains(where: { !$0.isASCII }) else { return nil }
-        // The longest start that fits, by halves: it is looked for under the store's lock.
+        // Find the longest prefix that fits. Use binary search, because this runs under the store's lock.
         var (fits, tooLong) = (0, scalars.count + 1)
         var label: [UInt8] = []
         while tooLong - fits > 1 {
@@ -73,13 +75,13 @@ extension KeyLayout {
     }
 
     private static func encodeALabel(_ scalars: some Collection<Unicode.Scalar>) -> [UInt8]? {
-        // A cut may leave nothing but ASCII, which stands for itself.
+        // Truncation may leave only ASCII, which needs no encoding.
         if scalars.allSatisfy(\.isASCII) { return scalars.map { UInt8(truncatingIfNeeded: $0.value) } }
         let prefix = Array("xn--".utf8)
         return Punycode.encode(scalars, octetsMax: labelMax - prefix.count).map { prefix + $0 }
     }
 
-    /// Letters, digits, and the marks that belong to them.
+    /// Returns whether the scalar is a letter, a digit or a combining mark.
     private static func isWordScalar(_ scalar: Unicode.Scalar) -> Bool {
         if scalar.isASCII { return scalar != "_" && isLabelOctet(UInt8(truncatingIfNeeded: scalar.value)) }
         switch scalar.properties.generalCategory {

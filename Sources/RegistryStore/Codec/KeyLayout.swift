@@ -1,26 +1,26 @@
 import Basics
 package import DNSWire
 
-/// How keys, owner names and the names of the HTTP dialects hang together: SkyDNS's layout below one path prefix.
+/// Maps between store keys, DNS owner names and the service names and IDs of the HTTP APIs, using SkyDNS's key layout.
 ///
-/// A key is `/<prefix>/<labels of the name, root first>`, say `/skydns/local/skydns/east/rails` for
-/// `rails.east.skydns.local`. Keys are identity and kept byte for byte; everything here is derived from them.
+/// A key is `/<prefix>/<labels of the name, root first>`, for example `/skydns/local/skydns/east/rails` for
+/// `rails.east.skydns.local`. The key is an entry's identity and is stored byte for byte; names are derived from it.
 package struct KeyLayout: Sendable {
-    /// The first path element or elements, without the slashes at the ends.
+    /// The path prefix, without leading and trailing slashes.
     package let prefix: String
-    /// The first domain of the default namespace, below which registrations of all namespaces have their keys.
+    /// The first domain of the default namespace. Registrations of all namespaces have their keys below it.
     package let domain: OwnerName
-    /// Whose services the other keys are.
+    /// Determines which namespace's services all other keys belong to.
     package let owners: DomainOwners
     /// `/<prefix>/`
     package let prefixBytes: [UInt8]
     /// `/<prefix>/<domain reversed>/`
     private let domainBytes: [UInt8]
-    /// `/<prefix>/.hidden/<domain reversed>/`: no question leads there, since SkyDNS and CoreDNS write a dot within a
-    /// label as `\.`.
+    /// `/<prefix>/.hidden/<domain reversed>/`. No DNS query maps to these keys, because SkyDNS and CoreDNS escape a dot
+    /// within a label as `\.`.
     private let hiddenBytes: [UInt8]
 
-    /// - Parameter tenants: the domains of each namespace; without any the default one has `domain`.
+    /// - Parameter tenants: The domains of each namespace. If empty, the default namespace owns `domain`.
     package init(prefix: String, domain: OwnerName, tenants: [(namespace: Namespace, domains: [OwnerName])] = []) {
         owners = DomainOwners(tenants.isEmpty ? [(.default, [domain])] : tenants)
         let parts = prefix.split(separator: "/")
@@ -37,28 +37,31 @@ package struct KeyLayout: Sendable {
 
     // MARK: Names to keys
 
-    /// The one key of a registration of an HTTP dialect or catalog:
-    /// `/<prefix>/<domain reversed>/<service>/<id>`, service and id percent-encoded as one path part each.
+    /// Returns the key of a registration from an HTTP API or a source: `/<prefix>/<domain reversed>/<service>/<id>`.
+    /// The service and the ID are each percent-encoded as one path segment.
     package func primaryKey(service: String, id: String) -> [UInt8] { key(under: domainBytes, service, id) }
 
-    /// Where a store that SkyDNS and CoreDNS read as well keeps a registration of the default namespace that the DNS
-    /// does not answer: they answer with a value whatever its status, SkyDNS with every address there is when it has no
+    /// Returns the key for a default-namespace registration that must not resolve, in a store shared with SkyDNS or
+    /// CoreDNS.
+    ///
+    /// Those servers serve a value regardless of its status, and SkyDNS answers with every address if the value has no
     /// host.
     package func hiddenKey(service: String, id: String) -> [UInt8] { key(under: hiddenBytes, service, id) }
 
     private func key(under start: [UInt8], _ service: String, _ id: String) -> [UInt8] {
         var key = start
         key.reserveCapacity(key.count + service.utf8.count + id.utf8.count + 1)
-        // SkyDNS keeps name servers and stub zones below dns/ of the domain; a service of that name stays out of it.
+        // SkyDNS reserves dns/ below the domain for name servers and stub zones, so escape a service with that name.
         key += ByteOrder.same(service, "dns") ? Array("%64ns".utf8) : Self.encode(service.utf8)
         key.append(UInt8(ascii: "/"))
         key += Self.encode(id.utf8)
         return key
     }
 
-    /// The keys by which SkyDNS and CoreDNS find the registration of a primary key at the names that it has here: one
-    /// for each tag, and one without a tag where the names are no DNS labels as they are. None where a name would be
-    /// SkyDNS's own.
+    /// Returns the additional keys that let SkyDNS and CoreDNS resolve a registration under the same names as regdns.
+    ///
+    /// There is one key per tag, plus an untagged one if the service or ID is not already a valid DNS label. Keys below
+    /// `dns/`, which SkyDNS reserves, are omitted.
     package func aliasKeys(service: String, id: String, tags: [String]) -> [[UInt8]] {
         let labels = [Self.dnsLabel(service), Self.dnsLabel(id)]
         guard labels.allSatisfy({ !$0.isEmpty }) else { return [] }
@@ -72,14 +75,17 @@ package struct KeyLayout: Sendable {
         return keys.filter { $0 != primary }
     }
 
-    /// The key of a service's definition among those of its tenant (`Namespace.Kind.definitions`): the name as one part
-    /// of a path. It has no slash, so that no layout takes it for the key of a registration: earlier versions, which
-    /// know no definitions, show nothing of them. It has no colon, since colons part the keys in Redis.
+    /// Returns the key of a service definition in its tenant's `Namespace.Kind.definitions` namespace: the name as one
+    /// path segment.
+    ///
+    /// The key has no slash, so no layout mistakes it for a registration, and older versions that predate definitions
+    /// ignore it. It has no colon, because Redis keys use colons as separators.
     package static func definitionKey(of service: String) -> [UInt8] {
         encode(service.utf8, where: PercentText.isUnreserved)
     }
 
-    /// Percent-encodes every byte that may not stand in a path part, and the parts `.` and `..`, which paths swallow.
+    /// Percent-encodes a path segment. The segments `.` and `..` are escaped too, because path normalization would
+    /// remove them.
     package static func encode(_ part: some Collection<UInt8>) -> [UInt8] { encode(part, where: isPlain) }
 
     private static func encode(_ part: some Collection<UInt8>, where isPlain: (UInt8) -> Bool) -> [UInt8] {
@@ -93,7 +99,8 @@ package struct KeyLayout: Sendable {
         PercentText.isUnreserved(byte) || ":@!$&'()*+,;=".utf8.contains(byte)
     }
 
-    /// The text of a path part; `%` that starts no escape and `%00` stand for themselves, broken UTF-8 becomes U+FFFD.
+    /// Decodes a path segment. `%00` and a `%` that starts no valid escape are left as is, and invalid UTF-8 becomes
+    /// U+FFFD.
     package static func decode(_ part: some Collection<UInt8>) -> String {
         if !part.contains(UInt8(ascii: "%")) { return String(decoding: part, as: UTF8.self) }
         let bytes = Array(part)
@@ -113,14 +120,14 @@ package struct KeyLayout: Sendable {
 
     // MARK: Keys to names
 
-    /// A key's owner name in wire form, its labels as the bytes in the key: not folded and not decoded. Nil when
-    /// `hasOwnerName` is false.
+    /// Returns a key's owner name in wire format, or nil if `hasOwnerName` is false. Labels are copied from the key
+    /// without case folding or percent-decoding.
     package func ownerName(ofKey key: [UInt8]) -> [UInt8]? {
         guard hasOwnerName(key) else { return nil }
         var name: [UInt8] = []
         name.reserveCapacity(key.count - prefixBytes.count + 2)
         var end = key.count
-        // The path has the root's side first, a name the leaf's.
+        // A path lists labels root first, and a name lists them leaf first.
         for position in stride(from: key.count - 1, through: prefixBytes.count - 1, by: -1)
         where key[position] == UInt8(ascii: "/") {
             name.append(UInt8(truncatingIfNeeded: end - position - 1))
@@ -131,10 +138,10 @@ package struct KeyLayout: Sendable {
         return name
     }
 
-    /// Whether the DNS has a name for a key: it is below the prefix, and no part of its path is empty or longer than
-    /// 63 octets, nor the name longer than 255.
+    /// Returns whether a key maps to a valid DNS name: it is below the prefix, every path segment has 1 to 63 bytes,
+    /// and the name has at most 255.
     package func hasOwnerName(_ key: [UInt8]) -> Bool {
-        // Each part has a slash before it where the name has a length, and the root is one octet more.
+        // Each segment's leading slash becomes a length byte, and the root label adds one more byte.
         guard key.count > prefixBytes.count, key.count - prefixBytes.count + 2 <= 255,
             ByteOrder.starts(key, with: prefixBytes)
         else { return false }
@@ -151,23 +158,26 @@ package struct KeyLayout: Sendable {
         return label > 0
     }
 
-    /// Whether SkyDNS would take a value under this key for a service: all below the prefix but `config`.
+    /// Returns whether SkyDNS would treat a value under this key as a service: any key below the prefix except
+    /// `config`.
     package func mayHoldService(_ key: [UInt8]) -> Bool {
         guard ByteOrder.starts(key, with: prefixBytes) else { return false }
         let rest = key[prefixBytes.count...]
         return !rest.isEmpty && !rest.elementsEqual("config".utf8)
     }
 
-    /// Whether the HTTP dialects show a service under this key that says by itself how it is called: below a domain of
-    /// the namespace, or where registrations of all namespaces lie; not below `dns/` of the domain, not `config`, not
-    /// `arpa`.
+    /// Returns whether the HTTP APIs list a value under this key if the value carries its own service name and ID.
+    ///
+    /// The key must be below one of the namespace's domains or below `domain`, which all namespaces use for
+    /// registrations. SkyDNS's reserved keys (`dns/` below the domain, `config` and `arpa`) are excluded.
     package func isServiceKey(_ key: [UInt8], in namespace: Namespace = .default) -> Bool {
         if servicePath(ofKey: key, in: namespace) != nil { return true }
         guard mayHoldService(key), key.count > domainBytes.count, key.starts(with: domainBytes) else { return false }
         return isOfServices(key, from: domainBytes.count)
     }
 
-    /// What follows the domain in the key of a service, as the DNS sees it too: the closest domain is the namespace's.
+    /// Returns the part of a service key after the domain. As in DNS resolution, the closest enclosing domain must
+    /// belong to `namespace`.
     private func servicePath(ofKey key: [UInt8], in namespace: Namespace) -> ArraySlice<UInt8>? {
         guard mayHoldService(key) else { return nil }
         if key.starts(with: hiddenBytes) {
@@ -179,9 +189,10 @@ package struct KeyLayout: Sendable {
         return key[end...]
     }
 
-    /// Where the closest domain above a key ends in it; nil when that is not the namespace's.
+    /// Returns the offset in `key` just after its closest enclosing domain, or nil if `namespace` does not own that
+    /// domain.
     private func endOfDomain(of namespace: Namespace, in key: [UInt8]) -> Int? {
-        // Most have one domain, and this is asked for every write.
+        // Fast path: this runs for every write, and most deployments have one domain.
         if owners.isOneDomain {
             return namespace == .default && ByteOrder.starts(key, with: domainBytes) ? domainBytes.count : nil
         }
@@ -189,17 +200,18 @@ package struct KeyLayout: Sendable {
             .flatMap { $0.owner == owners.number(of: namespace) ? $0.end : nil }
     }
 
-    /// Whether a key is none of those that SkyDNS has for itself: below `dns/` of the domain that ends at `end`,
-    /// `arpa`.
+    /// Returns false for keys that SkyDNS reserves: `arpa`, and `dns/` below the domain that ends at offset `end`.
     private func isOfServices(_ key: [UInt8], from end: Int) -> Bool {
         if key[end...].starts(with: "dns/".utf8) { return false }
         let path = key[prefixBytes.count...]
         return !path.starts(with: "arpa/".utf8) && !path.elementsEqual("arpa".utf8)
     }
 
-    /// The names that the HTTP dialects give a key below a domain of the namespace: its last three labels are tag,
-    /// service and id; deeper ones are further tags, outermost last; two have no tag; one is service and id alike. Nil
-    /// for keys elsewhere, and when a part is empty or holds a zero octet.
+    /// Derives the service, ID and tags that the HTTP APIs report for a key below one of the namespace's domains.
+    ///
+    /// The last three segments are tag, service and ID. Earlier segments are further tags, outermost last. A path of
+    /// two segments has no tag, and a single segment is both service and ID. Returns nil for other keys, or if a
+    /// segment is empty or contains a zero byte.
     package func identity(
         ofKey key: [UInt8], in namespace: Namespace = .default
     ) -> (service: String, id: String, tags: [String])? {

@@ -1,4 +1,4 @@
-/// Punycode (RFC 3492) with the parameters of IDNA: text of any script as letters, digits and hyphens.
+/// A Punycode encoder (RFC 3492) with the IDNA parameters.
 enum Punycode {
     private static let base = 36
     private static let tMin = 1
@@ -6,10 +6,10 @@ enum Punycode {
     private static let initialBias = 72
     private static let initialN: UInt32 = 128
 
-    /// The text encoded, without a prefix; nil when it takes more than `octetsMax` octets. Letters of ASCII keep their
-    /// case. The work is bounded by the square of `octetsMax`.
+    /// Returns the encoded text without a prefix, or nil if it needs more than `octetsMax` bytes. ASCII letters keep
+    /// their case. The work is at most quadratic in `octetsMax`.
     static func encode(_ text: some Collection<Unicode.Scalar>, octetsMax: Int) -> [UInt8]? {
-        // Each scalar takes an octet at least, so that none of the sums below can overflow for a text that fits.
+        // Each scalar needs at least one byte. Limiting the input length also keeps the sums below from overflowing.
         guard octetsMax <= 255, text.prefix(octetsMax + 1).count <= octetsMax else { return nil }
         let points = text.map(\.value)
         var output = points.filter { $0 < initialN }.map { UInt8(truncatingIfNeeded: $0) }
@@ -37,7 +37,7 @@ enum Punycode {
         return output.count <= octetsMax ? output : nil
     }
 
-    /// A number as digits of varying weight, the least first (section 3.3).
+    /// Appends a generalized variable-length integer, least significant digit first (section 3.3).
     private static func append(_ delta: Int, bias: Int, to output: inout [UInt8]) {
         var rest = delta
         var k = base

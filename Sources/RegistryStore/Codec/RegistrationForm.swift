@@ -1,18 +1,19 @@
-/// How a registration is written as bytes, every field as it is. Both forms are read by other versions of this program,
-/// so neither may change; a field that is added needs a new one.
+/// The lossless binary encodings of a registration.
+///
+/// Other versions of regdns read both formats, so neither may change. Adding a field requires a new format.
 package enum RegistrationForm: Sendable {
-    /// Form 1 of a kept row.
+    /// Version 1 of the persisted row format.
     case row
-    /// Version 1 of a frame between nodes.
+    /// Version 1 of the replication frame format.
     case frame
 
     fileprivate enum Part {
         case flags, host, numbers, texts
-        // Of the instance, where there is one.
+        // Present only if the registration has instance attributes.
         case names, tags, state, origin, documents
     }
 
-    /// Flags come before what they tell of.
+    /// The order of the parts. The flags precede the parts that they describe.
     fileprivate var order: [Part] { self == .row ? Self.rowOrder : Self.frameOrder }
 
     private static let rowOrder: [Part] = [
@@ -28,7 +29,7 @@ private struct Flags: OptionSet {
 
     static let mail = Flags(rawValue: 1)
     static let instance = Flags(rawValue: 2)
-    // In frames. Rows have an octet before each of the two.
+    // Used only in frames. Rows have a presence byte before each of the two documents instead.
     static let metadata = Flags(rawValue: 4)
     static let extra = Flags(rawValue: 8)
 
@@ -116,7 +117,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    /// - Parameter neighbour: an instance that may have much in common with this one.
+    /// - Parameter neighbour: An instance whose common attributes are shared with the result if they are equal.
     package mutating func registration(
         as form: RegistrationForm, beside neighbour: InstanceAttributes? = nil
     ) throws(ByteError) -> Registration {
@@ -157,10 +158,12 @@ extension ByteReader {
         return registration
     }
 
-    /// Reads a registration that differs from another one in nothing but id and address, as most do from the one before
-    /// them, at a fraction of the cost. Nil for all others: the reader is of no use then.
+    /// A fast path that decodes a registration differing from `neighbour` only in ID and address, as most differ from
+    /// their predecessor.
     ///
-    /// - Parameter neighbour: of one that has an address and no further texts.
+    /// Returns nil for any other registration. The reader's position is then unspecified, and it must be discarded.
+    ///
+    /// - Parameter neighbour: The attributes of an instance that has an address and no other strings.
     mutating func twin(
         of neighbour: CommonAttributes, as form: RegistrationForm
     ) throws(ByteError) -> (id: String, address: PackedAddress)? {
@@ -173,7 +176,7 @@ extension ByteReader {
             case .host: host = try self.host(form)
             case .numbers:
                 port = try signed()
-                // Priority, weight, what is cut from targets, and TTL.
+                // Priority, weight, target strip and TTL.
                 isTwin = try hasZeros(4)
             case .texts: isTwin = try hasZeros(2)
             case .names:

@@ -1,23 +1,23 @@
 package import JSON
 
-/// SkyDNS's service value, a JSON object, and the further fields that registrations of the HTTP dialects add to it.
+/// Encodes and decodes SkyDNS's JSON service value, including the instance fields that regdns adds to it.
 ///
-/// Reading follows Go's `encoding/json` into SkyDNS's struct: names match without regard to letter case, unknown
-/// fields are ignored, `null` leaves the default, a wrong type makes the whole value unreadable. The further fields are
-/// unknown to SkyDNS, so a wrong type among them only makes the value a plain one, without `instance`.
+/// Decoding follows Go's `encoding/json` with SkyDNS's struct: field names are case-insensitive, unknown fields are
+/// ignored, `null` leaves the default, and a wrong type invalidates the whole value. SkyDNS does not know the instance
+/// fields, so a wrong type in one of those only results in a registration without `instance`.
 ///
 /// Unlike SkyDNS, integer fields also accept a quoted integer, as templates and shell scripts often write them.
 package enum SkyDNSMessage {
-    /// The `origin` of values that an etcd client wrote with a `service` field of its own.
+    /// The default `origin` of a value that has a `service` field and was written by an etcd client.
     package static let etcdOrigin = "etcd"
 
-    /// Reads a value. Throws the place and what was expected there.
+    /// Decodes a value. The error gives the byte offset and what was expected there.
     package static func decode(_ bytes: [UInt8]) throws(JSONError) -> Registration {
         try SkyDNSValue(bytes).registration
     }
 
-    /// Writes a registration so that `decode` gives it back; SkyDNS's own fields first, in its order, defaults left
-    /// out.
+    /// Encodes a registration so that it round-trips through `decode`. SkyDNS's own fields come first, in SkyDNS's
+    /// order, and defaults are omitted.
     package static func encode(_ registration: Registration) -> [UInt8] {
         var object = JSONObjectWriter()
         object.text("host", registration.host.canonical.text)
@@ -47,8 +47,8 @@ package enum SkyDNSMessage {
         return object.finish()
     }
 
-    /// A value that says the same to SkyDNS and CoreDNS under one more key, and that regdns reads past: it names the
-    /// key that it stands for.
+    /// Encodes an alias value, which makes SkyDNS and CoreDNS serve the registration under an additional key. Its
+    /// `alias_of` field names the primary key and tells regdns to ignore it.
     package static func encodeAlias(of key: [UInt8], _ registration: Registration) -> [UInt8] {
         var plain = registration
         plain.instance = nil
@@ -61,12 +61,12 @@ package enum SkyDNSMessage {
         return value + writer.bytes
     }
 
-    /// The key that a value stands for; nil when it is no alias.
+    /// Returns the primary key that an alias value refers to, or nil if the value is not an alias.
     package static func aliasedKey(_ bytes: [UInt8]) -> [UInt8]? {
         (try? SkyDNSValue(bytes))?.aliasOf.map { Array($0.utf8) }
     }
 
-    /// The endpoint text of a value that has none of its own: `host:port`, or `host` alone when the port is 0.
+    /// Returns the endpoint for a value without an `endpoint` field: `host:port`, or just `host` if the port is 0.
     package static func defaultEndpoint(_ host: ServiceHost, _ port: Int) -> String {
         let text = host.canonical.text
         guard port != 0 else { return text }
@@ -75,18 +75,18 @@ package enum SkyDNSMessage {
     }
 }
 
-/// A value while it is read.
+/// A parsed SkyDNS value.
 struct SkyDNSValue {
     private(set) var registration = Registration(host: .none)
-    /// Set when the value is an alias of another key (`--store etcd` writes them for CoreDNS): to be ignored. Empty
-    /// when it does not say of which.
+    /// The primary key if this value is an alias, which regdns ignores (`--store etcd` writes aliases for CoreDNS).
+    /// Empty if `alias_of` is not a string.
     private(set) var aliasOf: String?
     private var instance = InstanceFields()
 
     init(_ bytes: [UInt8]) throws(JSONError) {
         var reader = JSONReader(bytes)
         if reader.peek() == UInt8(ascii: "n") {
-            // Go reads a bare null as "leave all as it is".
+            // Go treats a top-level null as a no-op.
             _ = try reader.readValue()
         } else {
             var value = self
@@ -149,13 +149,13 @@ extension JSONValue {
     }
 }
 
-/// The fields that registry dialects add to a SkyDNS value.
+/// The instance fields that regdns adds to a SkyDNS value.
 private struct InstanceFields {
     private var texts: [Field: String] = [:]
     private var tags: [String] = []
     private var metadata: [UInt8]?
     private var extra: [UInt8]?
-    /// A field had a wrong type: the value is a plain one.
+    /// Whether a field had the wrong type, in which case all instance fields are ignored.
     private var isBroken = false
 
     private enum Field: String, CaseIterable {
@@ -208,7 +208,7 @@ private struct JSONObjectWriter {
         writer.raw(":")
     }
 
-    /// A string member, left out when empty.
+    /// Writes a string field, unless it is empty.
     mutating func text(_ name: String, _ value: String) {
         if !value.isEmpty { string(name, value) }
     }
@@ -218,7 +218,7 @@ private struct JSONObjectWriter {
         writer.string(value)
     }
 
-    /// A number member, left out when 0.
+    /// Writes a number field, unless it is 0.
     mutating func number(_ name: String, _ value: Int) {
         if value != 0 { raw(name, Array(String(value).utf8)) }
     }

@@ -1,14 +1,15 @@
-/// Which operations of which processes have been taken over: per origin the greatest sequence and the holes below it.
+/// The set of operations that this node has applied: for each origin (one process of a node), the highest sequence
+/// number and the gaps below it.
 ///
-/// An operation that is in the context is ignored when it comes again, even after its tombstone has been given up.
-/// Bounded: an operation that would need a further origin or hole is simply not remembered; applying it again then does
-/// no harm while its key's version is known.
+/// An operation in the context is ignored if it arrives again, even after its tombstone has been discarded. The numbers
+/// of origins and gaps are limited. An operation that would exceed a limit is not recorded; applying it again is
+/// harmless as long as its key's version is known.
 package struct CausalContext: Hashable, Sendable {
-    /// What is known of one origin.
+    /// The applied operations of one origin.
     package struct Origin: Hashable, Sendable {
-        /// The greatest sequence taken over.
+        /// The highest applied sequence number.
         package fileprivate(set) var head: UInt64
-        /// Ranges of sequences below `head` that are missing, ascending.
+        /// The missing ranges of sequence numbers below `head`, in ascending order.
         package fileprivate(set) var gaps: [ClosedRange<UInt64>]
 
         fileprivate init(head: UInt64, gaps: [ClosedRange<UInt64>]) {
@@ -16,23 +17,24 @@ package struct CausalContext: Hashable, Sendable {
             self.gaps = gaps
         }
 
-        /// What a peer says of an origin. Nil unless the gaps ascend, lie from 1 to below the head, and do not touch.
+        /// Validates a peer's state for an origin. Fails unless the gaps are ascending, non-adjacent and within
+        /// `1..<head`.
         package init?(head: UInt64, checking gaps: [ClosedRange<UInt64>]) {
             guard head > 0 else { return nil }
             var last: UInt64?
             for gap in gaps {
                 guard gap.lowerBound > 0, gap.upperBound < head else { return nil }
-                // Two gaps without a dot between them would be one. Below the head there is a number to add.
+                // Adjacent gaps should have been merged. `last + 1` cannot overflow, because `last` is below the head.
                 if let last, gap.lowerBound <= last + 1 { return nil }
                 last = gap.upperBound
             }
             self.init(head: head, gaps: gaps)
         }
 
-        /// Everything up to here has been taken over.
+        /// The highest sequence number up to which no operation is missing.
         package var completeHead: UInt64 { gaps.first.map { $0.lowerBound - 1 } ?? head }
 
-        /// How many operations below the head are missing, 2³² - 1 at most.
+        /// The number of missing operations below the head, capped at 2³² - 1.
         package var missing: Int {
             gaps.reduce(0) { sum, gap in
                 min(sum + Int(min(gap.upperBound - gap.lowerBound, UInt64(UInt32.max))) + 1, Int(UInt32.max))
@@ -49,14 +51,14 @@ package struct CausalContext: Hashable, Sendable {
         gapsMax = limits.maxGapsPerOrigin
     }
 
-    /// Whether the operation has been taken over. O(log gaps).
+    /// Returns whether the operation has been applied. O(log gaps).
     package func contains(origin: UInt64, sequence: UInt64) -> Bool {
         guard let known = origins[origin], sequence <= known.head else { return false }
         let index = Self.firstGap(notBelow: sequence, in: known.gaps)
         return index == known.gaps.count || known.gaps[index].lowerBound > sequence
     }
 
-    /// Remembers an operation; false when a bound keeps it from that. O(gaps) at worst.
+    /// Records an operation. Returns false if a limit prevents it. O(gaps) in the worst case.
     @discardableResult
     mutating func insert(origin: UInt64, sequence: UInt64) -> Bool {
         guard sequence > 0 else { return false }
@@ -68,7 +70,7 @@ package struct CausalContext: Hashable, Sendable {
         return origins[origin]?.insert(sequence, gapsMax: gapsMax) ?? false
     }
 
-    /// Takes over what an earlier process knew of an origin; gaps that are none are left out.
+    /// Restores an origin's persisted state, dropping invalid gaps.
     mutating func restore(origin: UInt64, head: UInt64, gaps: [ClosedRange<UInt64>]) {
         guard head > 0, origins.count < originsMax || origins[origin] != nil else { return }
         var kept: [ClosedRange<UInt64>] = []
@@ -78,7 +80,7 @@ package struct CausalContext: Hashable, Sendable {
         origins[origin] = Origin(head: head, gaps: kept)
     }
 
-    /// Remembers everything up to a sequence, as a process does of itself.
+    /// Records all of an origin's operations through `head`. Used for this process's own origin.
     mutating func setAll(origin: UInt64, through head: UInt64) {
         guard head > 0, origins[origin] != nil || origins.count < originsMax else { return }
         origins[origin] = Origin(head: head, gaps: [])
@@ -87,8 +89,8 @@ package struct CausalContext: Hashable, Sendable {
     /// Forgets an origin, after which all its operations are unknown.
     mutating func forget(origin: UInt64) { origins[origin] = nil }
 
-    /// Puts what another node knows of an origin beside what is known here. The lowest gaps stay when there would be
-    /// too many; what lies above them is forgotten and comes again.
+    /// Merges another node's state for an origin into this context. If there would be too many gaps, the lowest are
+    /// retained; operations above them are forgotten and will be received again.
     mutating func join(_ origin: UInt64, _ other: Origin) {
         guard other.head > 0 else { return }
         guard let known = origins[origin] else {
@@ -102,12 +104,12 @@ package struct CausalContext: Hashable, Sendable {
         for (origin, known) in other.sorted { join(origin, known) }
     }
 
-    /// What is known of each origin, by ascending origin.
+    /// The origins and their states, in ascending order of origin.
     package var sorted: [(origin: UInt64, known: Origin)] {
         origins.sorted { $0.key < $1.key }.map { (origin: $0.key, known: $0.value) }
     }
 
-    /// The first sequence from `sequence` on that has not been taken over; nil when there is none.
+    /// Returns the first sequence number at or after `sequence` that has not been applied, or nil if there is none.
     func firstMissing(origin: UInt64, from sequence: UInt64) -> UInt64? {
         let sequence = max(sequence, 1)
         guard let known = origins[origin], sequence <= known.head else { return sequence }
@@ -116,10 +118,10 @@ package struct CausalContext: Hashable, Sendable {
         return known.head == .max ? nil : known.head + 1
     }
 
-    /// Everything up to here has been taken over.
+    /// Returns the highest sequence number of `origin` up to which no operation is missing.
     package func completeHead(origin: UInt64) -> UInt64 { origins[origin]?.completeHead ?? 0 }
 
-    /// The first gap that ends at or after the sequence.
+    /// Returns the index of the first gap that ends at or after `sequence`.
     fileprivate static func firstGap(notBelow sequence: UInt64, in gaps: [ClosedRange<UInt64>]) -> Int {
         var low = 0
         var high = gaps.count
@@ -132,7 +134,7 @@ package struct CausalContext: Hashable, Sendable {
 }
 
 extension CausalContext.Origin {
-    /// Remembers one sequence; false when there would be too many gaps.
+    /// Records one sequence number. Returns false if that would create too many gaps.
     fileprivate mutating func insert(_ sequence: UInt64, gapsMax: Int) -> Bool {
         if sequence > head {
             if sequence - head > 1 {
@@ -157,7 +159,7 @@ extension CausalContext.Origin {
         return true
     }
 
-    /// Missing are the sequences that both miss.
+    /// Returns the union of two states: a sequence number is missing only if both lack it.
     fileprivate func union(_ other: Self) -> Self {
         let greater = max(head, other.head)
         let mine = missing(below: greater)
@@ -173,7 +175,7 @@ extension CausalContext.Origin {
         return Self(head: greater, gaps: gaps)
     }
 
-    /// The gaps, and what lies between the head and `other`, the head of somebody who knows more.
+    /// Returns the gaps, plus the range from the head up to `other` if that is a higher head.
     private func missing(below other: UInt64) -> [ClosedRange<UInt64>] {
         head < other ? gaps + [(head + 1)...other] : gaps
     }

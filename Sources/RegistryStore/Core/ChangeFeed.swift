@@ -1,15 +1,16 @@
 import DequeModule
 
-/// The last changes with the entries before and after, bounded by number and bytes, to resume watches from.
+/// A ring buffer of recent changes, with the entries before and after each, from which watches resume. Limited by both
+/// count and bytes.
 struct ChangeFeed {
-    /// One change; batches are put together again when they are read.
+    /// One change. Events are regrouped into batches by revision when they are read.
     fileprivate struct Event: Sendable {
         let revision: Int64
         let previous: Entry?
         let current: Entry?
-        /// The version of a removal; a write's is in `current`.
+        /// The version of a removal. A write's version is in `current`.
         let removal: Removal?
-        /// What it keeps alive beyond the live entries: its own place and the entry that was replaced.
+        /// The bytes retained beyond the live entries: the event itself and the entry that it replaced.
         let cost: UInt32
         let contentChanged: Bool
         let isRenewal: Bool
@@ -22,22 +23,23 @@ struct ChangeFeed {
         }
     }
 
-    /// Boxed, since most changes are writes.
+    /// A removal's version, boxed to keep `Event` small, because most changes are writes.
     fileprivate final class Removal: Sendable {
         let version: Version
         init(_ version: Version) { self.version = version }
     }
 
     private var events = Deque<Event>()
-    /// What went while a batch came that may take much with it.
+    /// Collects the events evicted while appending a long batch, so that they can be freed outside the lock.
     private var gone: [Event]?
     private(set) var bytes = 0
-    /// Changes after this revision are all here.
+    /// The feed holds every change after this revision.
     private(set) var compactedRevision: Int64 = 0
     private(set) var dropped = 0
-    /// Equal puts that went after the revision through which changes are kept on a disk. Nothing else tells of them.
+    /// Equal puts (writes that left the content unchanged) that were evicted before being persisted. The persister has
+    /// no other way to learn of them.
     private var unkeptPuts: [Entry] = []
-    /// There were more than the feed may have.
+    /// Whether `unkeptPuts` overflowed.
     private(set) var hasLostPuts = false
     private var keptThrough = Int64.max
     private let eventsMax: Int
@@ -46,17 +48,19 @@ struct ChangeFeed {
     init(limits: RegistryLimits) {
         eventsMax = max(0, limits.feedEvents)
         bytesMax = max(0, limits.feedBytes)
-        // Untouched memory costs nothing, and the ring never has to be copied.
+        // Untouched pages cost nothing, and reserving up front means that the ring is never copied.
         events.reserveCapacity(eventsMax)
     }
 
     var count: Int { events.count }
 
-    /// The first revision whose changes are here; after the greatest there is none.
+    /// The oldest revision whose changes are available, saturating at `Int64.max`.
     var oldestRevision: Int64 { compactedRevision == .max ? .max : compactedRevision + 1 }
 
-    /// Keeps a batch. What goes for it is given back when that may be much: freeing it takes as long as all the rest,
-    /// and can be done when others use the store again.
+    /// Appends a batch, evicting old events as needed.
+    ///
+    /// - Returns: For a long batch, the evicted events. Freeing them takes as long as the rest of the write, so the
+    ///   caller should do it after releasing the lock.
     @discardableResult
     mutating func append(_ batch: ChangeBatch) -> (any Sendable)? {
         gone = batch.isLong ? [] : nil
@@ -66,7 +70,7 @@ struct ChangeFeed {
         for index in changes.indices {
             let removal = changes[index].current == nil ? Removal(changes[index].version) : nil
             let cost = 48 + (changes[index].previous?.cost ?? 0)
-            // Room is made first, so that the ring never grows beyond its bound.
+            // Evict first, so that the ring never grows beyond its limit.
             drop(until: eventsMax - 1, bytesMax - cost)
             events.append(
                 Event(
@@ -75,7 +79,7 @@ struct ChangeFeed {
                     isRenewal: changes[index].isRenewal))
             bytes += cost
         }
-        // A batch that is longer than the feed has lost its start; what is left of it is no whole.
+        // A batch larger than the feed has evicted its own start. Drop the incomplete remainder.
         if let first = events.first, first.revision <= compactedRevision { compact(through: first.revision) }
         drop(until: eventsMax, bytesMax)
         return gone
@@ -85,7 +89,7 @@ struct ChangeFeed {
         while !events.isEmpty, events.count > count || bytes > size { compact(through: events[0].revision) }
     }
 
-    /// Forgets everything: another history begins, in which the changes up to and including `revision` are not known.
+    /// Clears the feed and starts a new history, in which changes up to and including `revision` are unavailable.
     mutating func restart(through revision: Int64) {
         dropped += events.count
         events.removeAll(keepingCapacity: true)
@@ -93,16 +97,17 @@ struct ChangeFeed {
         compactedRevision = revision
     }
 
-    /// Forgets all changes of revisions up to and including this one. Batches go as wholes.
+    /// Discards all changes up to and including `revision`. Batches are compacted as a whole.
     ///
-    /// - Parameter max: changes that go now; the others are not known any more either, and go with `compact` or later
-    ///   changes.
-    /// - Returns: whether all of them went.
+    /// - Parameter max: The most changes to free now. The rest also count as compacted, and are freed by a later
+    ///   `compact` or by later writes.
+    /// - Returns: Whether all of them were freed.
     @discardableResult
     mutating func compact(through revision: Int64, max: Int = .max) -> Bool {
         compactedRevision = Swift.max(compactedRevision, revision)
         let start = dropped
-        // Looked at in its place and moved out whole: what it keeps alive has not been touched for long.
+        // Inspect the event in place and then move it out. A copy would retain its entries, which are unlikely to be in
+        // the CPU cache.
         while !events.isEmpty, events[0].revision <= revision {
             if dropped - start >= max { return false }
             let first = events.removeFirst()
@@ -118,17 +123,18 @@ struct ChangeFeed {
         if unkeptPuts.count < eventsMax { unkeptPuts.append(entry) } else { hasLostPuts = true }
     }
 
-    /// Says through which revision changes are kept on a disk: from then on equal puts that go before they are kept are
-    /// remembered. Gives those so far.
+    /// Records that changes through `revision` are persisted, and returns the equal puts evicted since the last call.
+    /// From now on, equal puts that are evicted before being persisted are collected.
     mutating func takeUnkeptPuts(keptThrough revision: Int64) -> [Entry] {
         defer { (unkeptPuts, hasLostPuts, keptThrough) = ([], false, revision) }
         return unkeptPuts
     }
 
-    /// The batches after a revision in order, whole, until `limit` changes are reached; at least one when there is any.
+    /// Returns whole batches after `revision`, in order, until `limit` changes are reached. Returns at least one batch
+    /// if any exists.
     func batches(after revision: Int64, limit: Int) -> [ChangeBatch] { part(after: revision, limit: limit).batches }
 
-    /// What `batches` gives, before it is put together.
+    /// Returns the events for `batches` without grouping them, so that grouping can happen outside the lock.
     func part(after revision: Int64, limit: Int) -> Part {
         let start = firstIndex(after: revision)
         let wanted = max(limit, 1)
@@ -138,11 +144,11 @@ struct ChangeFeed {
         return Part(events: Array(events[start..<end]))
     }
 
-    /// Whole batches as the feed has them: a copy that costs little, since the store is locked for it.
+    /// The raw events of whole batches. Copying them is cheap, which matters because it happens under the store's lock.
     struct Part: Sendable {
         fileprivate let events: [Event]
 
-        /// Of changes.
+        /// The number of changes.
         var count: Int { events.count }
         var lastRevision: Int64? { events.last?.revision }
 
@@ -159,15 +165,16 @@ struct ChangeFeed {
         }
     }
 
-    /// Changes are counted from the start on; `dropped` is the first one that is here, and this the next to come.
+    /// The serial number of the next change. Changes are numbered from startup, and `dropped` is the number of the
+    /// oldest one still in the feed.
     var end: Int { dropped + events.count }
 
-    /// Up to `max` changes from the one of this number on, which must be here or the next to come.
+    /// Returns up to `max` changes starting at serial number `number`, which must be in `dropped...end`.
     func changes(from number: Int, max: Int) -> [(revision: Int64, change: Change)] {
         events[(number - dropped)...].prefix(max).compactMap { event in event.change.map { (event.revision, $0) } }
     }
 
-    /// The changes after a revision in order; nil when there are more than `max`.
+    /// Returns the changes after `revision` in order, or nil if there are more than `max`.
     func changes(after revision: Int64, max: Int) -> [Change]? {
         let first = firstIndex(after: revision)
         return events.count - first > max ? nil : events[first...].compactMap(\.change)

@@ -1,26 +1,26 @@
-/// What a condition was found to be while the store was free.
+/// The result of evaluating a transaction condition outside the store's lock.
 struct ConditionFinding: Sendable {
-    /// Of the store at the moment that was looked at.
+    /// The store revision at which the condition was evaluated.
     let revision: Int64
     let holds: Bool
-    /// A key whose entry alone makes it not hold; nil when that is not known.
+    /// A key whose entry alone makes the condition false, or nil if none is known.
     var witness: [UInt8]?
 }
 
-/// What was found of conditions, by `StepCondition.identity`.
+/// Condition results, keyed by `StepCondition.identity`.
 typealias ConditionFindings = [ObjectIdentifier: ConditionFinding]
 
-/// All keys as they were at one moment, for conditions that look at many of them: others use the store meanwhile.
+/// A snapshot of the key indexes, for evaluating conditions over many keys without holding the store's lock.
 struct ConditionLook: Sendable {
     let keys: [Namespace: OrderedTree<KeyOrder>]
     let revision: Int64
-    /// Entries that may be looked at (`transaction_reads`).
+    /// The maximum number of entries to read (the `transaction_reads` limit).
     let readsMax: Int
 
-    /// Entries that a condition is asked about at once.
+    /// The number of entries passed to a condition per call.
     private static let pageEntries = 512
 
-    /// Looks at the conditions on which it depends what the steps do.
+    /// Evaluates the conditions on the branches that `steps` would take.
     func findings(for steps: [Step]) throws(RegistryError) -> ConditionFindings {
         var findings: ConditionFindings = [:]
         var reads = 0
@@ -61,7 +61,7 @@ struct ConditionLook: Sendable {
 }
 
 extension StoreCore {
-    /// What to look at the conditions of steps with.
+    /// Takes a snapshot for evaluating the conditions in `steps`.
     func conditionLook(at steps: [Step]) -> ConditionLook {
         var keys: [Namespace: OrderedTree<KeyOrder>] = [:]
         for namespace in Self.namespacesOfConditions(in: steps) { keys[namespace] = namespaces[namespace]?.byKey }
@@ -78,9 +78,10 @@ extension StoreCore {
         return found
     }
 
-    /// Whether a condition that was looked at holds now; nil when that takes a new look.
+    /// Revalidates an earlier result against the current state. Returns whether the condition holds now, or nil if it
+    /// must be evaluated again.
     ///
-    /// - Parameter stepsLeft: changes that may be gone through.
+    /// - Parameter stepsLeft: The remaining number of changes that may be examined.
     func holds(_ condition: StepCondition, _ finding: ConditionFinding, _ stepsLeft: inout Int) -> Bool? {
         guard finding.revision != revision else { return finding.holds }
         guard finding.holds else {

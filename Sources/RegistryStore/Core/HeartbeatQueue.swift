@@ -1,9 +1,9 @@
-/// A heartbeat that came here for a lease that another node counts.
+/// A heartbeat that this node received for a lease that another node owns.
 package struct ForwardedHeartbeat: Hashable, Sendable {
     package var id: LeaseID
-    /// The node that counts the lease.
+    /// The name of the node that owns the lease.
     package var home: String
-    /// Monotonic milliseconds when it came.
+    /// The time of receipt, in monotonic milliseconds.
     package var at: Int64
 
     package init(id: LeaseID, home: String, at: Int64) {
@@ -13,8 +13,9 @@ package struct ForwardedHeartbeat: Hashable, Sendable {
     }
 }
 
-/// Heartbeats to be passed on, at most one per lease and `heartbeatsMax` in all. One beyond that makes this node the
-/// home of its lease, which costs a write and loses nothing.
+/// Heartbeats waiting to be forwarded to their leases' owners: at most one per lease and `heartbeatsMax` in total.
+///
+/// If the queue is full, this node takes ownership of the lease instead, which costs a write but loses nothing.
 struct HeartbeatQueue {
     private(set) var waiting: [LeaseID: ForwardedHeartbeat] = [:]
     let heartbeatsMax: Int
@@ -23,7 +24,7 @@ struct HeartbeatQueue {
 
     mutating func add(_ heartbeat: ForwardedHeartbeat) { waiting[heartbeat.id] = heartbeat }
 
-    /// All of them, taken out.
+    /// Removes and returns all queued heartbeats.
     mutating func takeAll() -> [LeaseID: ForwardedHeartbeat] {
         defer { waiting = [:] }
         return waiting
@@ -31,7 +32,7 @@ struct HeartbeatQueue {
 }
 
 extension StoreCore {
-    /// Whether a heartbeat of this lease goes to the node that counts it.
+    /// Returns whether a heartbeat for this lease can be forwarded to its owner.
     func canForward(_ slot: UInt32) -> Bool {
         guard let forwarding, !leases.isHome(slot), !leases.isMirrored(slot), !leases.isSuspended(slot) else {
             return false
@@ -39,19 +40,21 @@ extension StoreCore {
         return forwarding.hasRoom(for: leases.id(slot))
     }
 
-    /// Notes a heartbeat to be passed on; false when there is no room.
+    /// Queues a heartbeat for forwarding. Returns false if it cannot be forwarded.
     mutating func forward(_ slot: UInt32, now: Moment) -> Bool {
         guard canForward(slot) else { return false }
         let id = leases.id(slot)
-        // The lease may have ended with the batch that renewed it.
+        // The batch that renewed the lease may also have ended it.
         guard id.rawValue != 0 else { return false }
         leases.noteHeartbeat(slot, now: now)
         forwarding?.add(ForwardedHeartbeat(id: id, home: leases.homeName(slot), at: now.monotonic))
         return true
     }
 
-    /// Makes this node the home of a lease that runs; nil when it is the home already. A fenced node too: the home has
-    /// not taken its heartbeats, perhaps just since they look old by this node's clock, and the version needs no clock.
+    /// Takes ownership of a running lease. Returns nil if this node already owns it.
+    ///
+    /// This is allowed even on a fenced node. The owner may have rejected the forwarded heartbeats only because this
+    /// node's clock made them look old, and the new version does not depend on the clock.
     mutating func adopt(_ id: LeaseID, now: Moment) throws(RegistryError) -> Outcome? {
         guard let slot = leases.slot(of: id) else { throw .unknownLease(id) }
         guard !leases.isHome(slot) else { return nil }

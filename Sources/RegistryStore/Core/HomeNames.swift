@@ -1,11 +1,11 @@
-/// The names of the nodes that count leases as numbers, which take two bytes per lease; 0 is this node's.
+/// Interns the names of lease owner nodes as two-byte numbers. Number 0 is this node.
 struct HomeNames {
     private(set) var names: [String]
     private var numbers: [ExactName: UInt16] = [:]
-    /// Numbers that there are.
+    /// The maximum number of distinct names.
     let capacity: Int
 
-    /// Equal when the bytes are; `String` would take canonically equivalent names as one.
+    /// A name that is compared byte by byte. `String` would treat canonically equivalent names as equal.
     private struct ExactName: Hashable {
         let name: String
 
@@ -13,23 +13,25 @@ struct HomeNames {
         func hash(into hasher: inout Hasher) { hasher.combine(name) }
     }
 
-    /// - Parameter capacity: from 2 to 65,536.
+    /// - Parameter capacity: The maximum number of names, from 2 to 65,536.
     init(node: String, capacity: Int) {
         names = [node]
         numbers = [ExactName(name: node): 0]
         self.capacity = capacity
     }
 
-    /// The number of a name; nil when it has none.
+    /// Returns the number assigned to `name`, or nil if it has none.
     func number(of name: String) -> UInt16? { numbers[ExactName(name: name)] }
 
-    /// Whether a further name has to take the number of another.
+    /// Whether a new name would have to reuse another name's number.
     var isFull: Bool { names.count >= capacity }
 
-    /// Gives a number to a name that has none. When all are given away, a name that no lease has any more loses its
-    /// number; when there is none of those either, the new name shares the last one.
+    /// Assigns a number to a new name.
     ///
-    /// - Parameter inUse: by number, whether a lease has it; looked at only when `isFull`.
+    /// If the table is full, reuses the number of a name that no lease refers to. If there is no such name, the new
+    /// name shares the last number.
+    ///
+    /// - Parameter inUse: For each number, whether a lease refers to it. Read only if `isFull`.
     mutating func add(_ name: String, inUse: [Bool]) -> UInt16 {
         if !isFull {
             names.append(name)

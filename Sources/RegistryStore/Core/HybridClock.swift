@@ -1,23 +1,23 @@
-/// Makes the versions of this process: hybrid logical time and the dots of one origin.
+/// A hybrid logical clock that issues this process's versions, each with a timestamp and the next dot of its origin.
 struct HybridClock: Sendable {
     /// How far a remote time may pull this clock ahead of the wall clock, in milliseconds.
     static let leadMax: Int64 = 10_000
 
     let origin: UInt64
-    /// Greatest time given or taken over so far.
+    /// The highest timestamp issued or observed so far.
     private(set) var last: UInt64 = 0
-    /// Dots given so far.
+    /// The number of dots issued so far.
     private(set) var sequence: UInt64 = 0
 
-    /// For tests of the tests alone: breaks one rule of replication.
+    /// Deliberately breaks one replication rule, to verify that the simulator detects it. For tests only.
     var plantedFault: PlantedFault?
 
     enum PlantedFault: Sendable {
-        /// An expiry has the present time, not that of the write it ends.
+        /// An expiry uses the current time instead of the timestamp of the expired write.
         case expiryNow
-        /// A write takes the clock only, not what it writes over.
+        /// A write uses only the clock and ignores the version that it overwrites.
         case noCausalBump
-        /// A lease that runs here is given up when somebody else expires it.
+        /// A lease that is still running here is dropped when another node expires it.
         case noReassert
     }
 
@@ -27,46 +27,48 @@ struct HybridClock: Sendable {
         UInt64(min(max(milliseconds, 0), (1 << 48) - 1)) << 16
     }
 
-    /// The version of a write or delete over `known` (the entry's or tombstone's). It is greater than that one whatever
-    /// the clocks say, unless `known` is at the end of time.
+    /// Returns the version for a write or delete that replaces an entry or tombstone with timestamp `known`. The result
+    /// is greater than `known` regardless of clock skew, unless `known` is `UInt64.max`.
     mutating func next(_ kind: OperationKind, over known: UInt64?, now: Moment) -> Version {
         stamp(kind, hlc: advance(over: known, now: now))
     }
 
-    /// The hybrid time that `next` would use, without making a version.
+    /// Advances the clock and returns the timestamp that `next` would use, without issuing a version.
     mutating func advance(over known: UInt64?, now: Moment) -> UInt64 {
-        // The microseconds fill the lower half of the counter's range, which leaves room to count up from them.
+        // The microseconds use the lower half of the logical counter's range, which leaves room to increment it.
         var hlc = max(Self.pack(now.unix) | UInt64(min(max(now.microseconds, 0), 999)) << 5, last)
         if let known, plantedFault != .noCausalBump { hlc = max(hlc, known == .max ? known : known + 1) }
         last = hlc
         return hlc
     }
 
-    /// The Unix milliseconds of a hybrid time.
+    /// Returns the Unix time of a hybrid timestamp, in milliseconds.
     static func milliseconds(of hlc: UInt64) -> Int64 { Int64(hlc >> 16) }
 
-    /// The least version greater than `known`, whatever the wall clock says: of an entry that is written again as it
-    /// is. It beats that one and its expiry, and no write or delete that somebody asked for meanwhile.
+    /// Returns the smallest version greater than `known`, ignoring the wall clock.
+    ///
+    /// Used to rewrite an entry unchanged. The result beats the old version and its expiry, but not a client's
+    /// concurrent write or delete.
     mutating func least(_ kind: OperationKind, over known: UInt64) -> Version {
         stamp(kind, hlc: known == .max ? known : known + 1)
     }
 
-    /// The version of an expiry: the hybrid time of the very write that it ends, so that it beats nothing newer.
+    /// Returns the version for an expiry. It has the timestamp of the expired write, so it cannot beat a newer write.
     mutating func expiry(of version: Version, now: Moment) -> Version {
         guard plantedFault != .expiryNow else { return next(.expiry, over: version.hlc, now: now) }
         return stamp(.expiry, hlc: version.hlc)
     }
 
-    /// A version with the given hybrid time and the next sequence number.
+    /// Returns a version with the given timestamp and the next sequence number.
     mutating func stamp(_ kind: OperationKind, hlc: UInt64) -> Version {
         sequence += 1
         return Version(hlc: hlc, kind: kind, origin: origin, sequence: sequence)
     }
 
-    /// Takes over the greatest time of an earlier process of this node.
+    /// Advances the clock to the highest timestamp persisted before a restart.
     mutating func restore(_ hlc: UInt64) { last = max(last, hlc) }
 
-    /// Takes over the time of a remote operation, as far as it is not absurd.
+    /// Advances the clock to a remote operation's timestamp, but at most `leadMax` ahead of the wall clock.
     mutating func observe(_ hlc: UInt64, unix: Int64) {
         last = max(last, min(hlc, Self.pack(unix &+ Self.leadMax)))
     }

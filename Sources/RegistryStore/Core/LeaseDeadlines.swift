@@ -1,15 +1,15 @@
 public import Synchronization
 
-/// The deadlines of all leases, one atomic number per lease: written by the store's writer, read by anyone without a
-/// lock.
+/// The deadlines of all leases, as one atomic value per lease slot. Only the store's writer updates them; any thread
+/// can read them without a lock.
 ///
-/// The DNS composer reads here how long an answer may be cached, so that a renewal is one store and publishes nothing.
-/// A slot keeps its last deadline after its lease has ended and is reused as late as possible: whoever still holds
-/// the slot of an entry that is gone reads a deadline in the past or one that bounds the answer, never "for ever".
+/// The DNS server reads them to compute TTLs, so a renewal is a single atomic store and publishes no change. A slot
+/// retains its last deadline after its lease ends and is reused as late as possible. A reader with a stale slot
+/// therefore sees a past deadline or one that still limits the TTL, never an unlimited one.
 ///
-/// Numbers of 0 and more are deadlines in milliseconds of the store's monotonic clock; `Int64.max` is a suspended lease
-/// or none. A negative number tells twice the milliseconds that an answer may be cached, as `-(2 * n) - 1` of a lease
-/// that another node counts, and as `-(2 * n) - 2` of one that is over and is preserved.
+/// A value of 0 or more is a deadline in milliseconds on the store's monotonic clock; `Int64.max` means a suspended
+/// lease or no lease. A negative value encodes a maximum TTL of `n` milliseconds: `-(2 * n) - 1` for a lease that
+/// another node owns, and `-(2 * n) - 2` for one that has expired but is preserved.
 // SAFETY: `@unchecked Sendable`: the directory and its chunks are only reached through atomics, are never moved, and
 // are freed only by `deinit`. A chunk is filled before its pointer is published with release order.
 @safe @usableFromInline
@@ -18,15 +18,15 @@ package final class LeaseDeadlines: @unchecked Sendable {
     package static let none: UInt32 = .max
 
     @usableFromInline typealias Chunk = UnsafeMutablePointer<Atomic<Int64>>
-    /// Deadlines per chunk: 32 KiB.
+    /// The base-2 logarithm of the number of deadlines per chunk. A chunk takes 32 KiB.
     @usableFromInline static var chunkBits: UInt32 { 12 }
     static var chunkSize: Int { 1 << Int(chunkBits) }
 
-    /// One atomic pointer per chunk, absent until the first slot of the chunk is used.
+    /// One atomic pointer per chunk, nil until a slot in that chunk is first used.
     @usableFromInline let directory: UnsafeMutablePointer<Atomic<Chunk?>>
     @usableFromInline let chunkCount: Int
 
-    /// Room for at least `capacity` slots; memory is taken chunk by chunk as slots are used.
+    /// Creates a table with at least `capacity` slots. Chunks are allocated on first use.
     package init(capacity: Int) {
         let count = (min(max(capacity, 1), 1 << 24) + Self.chunkSize - 1) / Self.chunkSize
         chunkCount = count
@@ -36,7 +36,7 @@ package final class LeaseDeadlines: @unchecked Sendable {
     }
 
     deinit {
-        // SAFETY: nobody can read any more; every chunk that was published holds `chunkSize` initialised elements.
+        // SAFETY: no readers remain, and every published chunk holds `chunkSize` initialised elements.
         for index in 0..<chunkCount {
             if let chunk = unsafe directory[index].load(ordering: .acquiring) {
                 unsafe chunk.deinitialize(count: Self.chunkSize)
@@ -47,11 +47,11 @@ package final class LeaseDeadlines: @unchecked Sendable {
         unsafe directory.deallocate()
     }
 
-    /// The longest time in seconds that answers from the registry may be cached, whatever their records say:
-    /// `UInt32.max` for no bound.
+    /// The storage for `answerSecondsMax`. `UInt32.max` means no limit.
     private let answerBound = Atomic<UInt32>(.max)
 
-    /// Bounds how long answers may be cached, as while an external store cannot be followed. From any thread.
+    /// A cap on the TTL of all registry answers, in seconds. Lowered, for example, while an external store is
+    /// unreachable. Thread-safe.
     package var answerSecondsMax: UInt32 {
         get { answerBound.load(ordering: .relaxed) }
         set { answerBound.store(newValue, ordering: .relaxed) }
@@ -59,24 +59,24 @@ package final class LeaseDeadlines: @unchecked Sendable {
 
     private let preserved = Atomic<Int>(0)
 
-    /// How many leases are over and preserved: while there are none, no answer needs to be looked at for it. Set by the
-    /// store's writer, read from any thread.
+    /// The number of expired leases that are preserved. While it is 0, answers need no preservation check. Written by
+    /// the store's writer and readable from any thread.
     package internal(set) var preservedCount: Int {
         get { preserved.load(ordering: .relaxed) }
         set { preserved.store(newValue, ordering: .relaxed) }
     }
 
-    /// The number of a lease that another node counts: answers are cached for half of its length.
+    /// Returns the slot value for a lease that another node owns. It limits the TTL to half the lease's duration.
     static func elsewhere(lengthMilliseconds: Int64) -> Int64 { -(max(0, lengthMilliseconds) & ~1) - 1 }
 
-    /// The number of a lease that is over and preserved: answers are cached for 5 s, as the replication's contract has
-    /// it.
+    /// The slot value for an expired, preserved lease. It limits the TTL to 5 s, as the replication contract specifies.
     static let overAndPreserved: Int64 = -(2 * 5_000) - 2
 
-    /// Slots that fit.
+    /// The maximum number of slots.
     package var capacity: Int { chunkCount * Self.chunkSize }
 
-    /// The raw number of a slot as described above. Lock-free, from any thread; unknown slots read as no lease.
+    /// Returns a slot's raw value, encoded as described on the type. Lock-free and thread-safe. An unknown slot reads
+    /// as no lease.
     @inlinable
     package func deadline(_ slot: UInt32) -> Int64 {
         let index = Int(slot >> Self.chunkBits)
@@ -86,15 +86,18 @@ package final class LeaseDeadlines: @unchecked Sendable {
         return unsafe chunk[Int(slot & ((1 << Self.chunkBits) - 1))].load(ordering: .relaxed)
     }
 
-    /// Whether the lease of a slot is over and is kept although: as far as this node knows, which has to count it.
+    /// Returns whether the slot's lease has expired but is preserved. Only the node that tracks the lease's deadline
+    /// knows this.
     @inlinable
     package func isPreserved(_ slot: UInt32) -> Bool {
         let deadline = deadline(slot)
         return deadline < 0 && deadline & 1 == 0
     }
 
-    /// How many milliseconds an answer that depends on this lease may be cached: what is left of a lease counted here,
-    /// half the length of one counted elsewhere, 5 s of one that is preserved, `Int64.max` when no lease bounds it.
+    /// Returns the maximum TTL, in milliseconds, of an answer that depends on this lease.
+    ///
+    /// This is the remaining time if this node owns the lease, half its duration if another node does, 5 s if it is
+    /// preserved, and `Int64.max` if no lease applies.
     @inlinable
     package func answerMilliseconds(_ slot: UInt32, now: Int64) -> Int64 {
         let deadline = deadline(slot)

@@ -1,8 +1,8 @@
-/// What hangs on a lease.
+/// The entries attached to a lease.
 enum LeaseOwner: Sendable {
     case nobody
     case one(Entry)
-    /// Two keys or more, which only a granted lease (etcd v3) can have. A copy stays as it is.
+    /// Two or more keys, which only a granted (etcd v3) lease can have. The tree is copy-on-write.
     case many(OrderedTree<LeaseKeyOrder>)
 
     var isEmpty: Bool { count == 0 }
@@ -15,7 +15,7 @@ enum LeaseOwner: Sendable {
         }
     }
 
-    /// The entry with the least key.
+    /// The entry with the smallest key.
     var first: Entry? {
         switch self {
         case .nobody: nil
@@ -24,7 +24,7 @@ enum LeaseOwner: Sendable {
         }
     }
 
-    /// The entries in the order of their keys. O(entries).
+    /// The entries in key order. O(entries).
     var entries: [Entry] {
         switch self {
         case .nobody: []
@@ -33,11 +33,11 @@ enum LeaseOwner: Sendable {
         }
     }
 
-    /// Hangs an entry on the lease, in the place of its predecessor of the same key.
+    /// Attaches an entry, replacing any entry with the same key.
     mutating func attach(_ entry: Entry, isShared: Bool) {
         switch self {
         case .many(var keys):
-            // The only reference, so that nothing is copied.
+            // Make `keys` uniquely referenced, to avoid a copy on write.
             self = .nobody
             keys.insert(entry)
             self = .many(keys)
@@ -50,7 +50,7 @@ enum LeaseOwner: Sendable {
         }
     }
 
-    /// Takes an entry off the lease, if it still hangs there.
+    /// Detaches an entry, if it is still attached.
     mutating func detach(_ entry: Entry) {
         switch self {
         case .many(var keys):
@@ -62,7 +62,7 @@ enum LeaseOwner: Sendable {
         }
     }
 
-    /// Takes off entries that all hang on the lease, given in the order of their keys.
+    /// Detaches entries, which must all be attached and sorted by key.
     mutating func detach(all entries: ArraySlice<Entry>) {
         guard case .many(var keys) = self else {
             for entry in entries { detach(entry) }

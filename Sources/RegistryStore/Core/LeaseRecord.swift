@@ -1,4 +1,4 @@
-/// The numbers of one lease, taken out to be put back when a batch fails.
+/// A copy of one lease's state, used to roll back a failed batch.
 struct LeaseRecord {
     let slot: UInt32
     let length: Int64

@@ -1,6 +1,6 @@
 extension LeaseTable {
-    /// Makes room for the leases of an earlier process, so that those of one entry get the slots that their ids hold
-    /// and need no other way to be found by.
+    /// Preallocates slots for persisted leases, so that each single-entry lease gets the slot encoded in its ID and
+    /// needs no dictionary entry.
     mutating func beginRestoring(_ content: KeptContent) {
         var (slots, own) = (0, 0)
         let entries = content.entries.span
@@ -9,13 +9,13 @@ extension LeaseTable {
             slots = max(slots, slot + 1)
             own += 1
         }
-        // Not for few that are left of very many, nor where those that find their slot taken might find no other.
+        // Skip this if the slots would be mostly empty, or if leases whose slot is taken might not find another one.
         guard ids.count == 0, slots <= 4 * own, slots + own + content.leases.count <= slotsMax else { return }
         isRestoring = true
         while ids.count < slots { grow() }
     }
 
-    /// Leaves the slots that nobody came back for to others.
+    /// Adds the preallocated slots that no restored lease used to the free list.
     mutating func endRestoring() {
         guard isRestoring else { return }
         isRestoring = false

@@ -1,49 +1,52 @@
 import DequeModule
 
-/// All leases as columns indexed by slot: 50 bytes and a deadline per lease, no object for those with one key.
+/// All leases, stored as columns indexed by slot. A lease takes 50 bytes plus its deadline, and a single-entry lease
+/// needs no heap object.
 ///
-/// The id of a lease of one entry holds its slot, so that it needs no index: bit 62, 38 bits of a counter that starts
-/// at a random place, 24 bits of slot. Granted leases, whose ids clients may choose, are found through a dictionary.
+/// The ID of a single-entry lease encodes its slot, so it needs no index: bit 62 is set, followed by a 38-bit counter
+/// that starts at a random value and the 24-bit slot. Granted (etcd v3) leases, whose IDs clients may choose, are
+/// looked up in a dictionary.
 struct LeaseTable {
     let deadlines: LeaseDeadlines
-    /// 0 marks a free slot.
+    /// The lease ID in each slot, or 0 if the slot is free.
     var ids = Column<Int64>()
     private var lengths = Column<Int64>()
     private var renewals = Column<Int64>()
     private var owners = Column<LeaseOwner>()
-    /// The number of the node that counts the lease; the top bit marks a granted one, the next one that does not run.
+    /// The interned name of the owner node. The top bit marks a granted lease, and the next bit a suspended one.
     private var homes = Column<UInt16>()
-    /// Granted leases can be told of by several operations: the version of the one that made the home what it is.
+    /// For each granted lease, the version of the operation that set its owner. Operations on different keys can name
+    /// different owners.
     private var homeVersions: [UInt32: Version] = [:]
-    /// When the last heartbeat for a lease that another node counts came here, in monotonic milliseconds.
+    /// For leases that another node owns, when this node last received a heartbeat, in monotonic milliseconds.
     private var heartbeats: [UInt32: Int64] = [:]
     private var wheel = LeaseWheel()
     var free = Deque<UInt32>()
-    /// Leases come back from a disk (`beginRestoring`).
+    /// Whether persisted leases are being restored (see `beginRestoring`).
     var isRestoring = false
-    /// Leases whose id does not tell the slot: granted ones and those of other nodes.
+    /// The slots of leases whose ID does not encode their slot: granted leases and those created on other nodes.
     private var granted: [Int64: UInt32] = [:]
     /// The tenant of each granted lease. A single-entry lease belongs to the tenant of its entry.
     private(set) var tenants = LeaseTenants()
-    /// Names of nodes that count leases; the first is this node's.
+    /// The names of the owner nodes. The first is this node.
     private var homeNames: HomeNames
     private var nextSerial: UInt64
     let slotsMax: Int
-    /// Leases that this node counts, suspended ones included.
+    /// The number of leases that this node owns, including suspended ones.
     private(set) var ownCount = 0
-    /// Slots of leases that are over and preserved: those that this node counts, and those of homes that are gone.
+    /// The slots of expired, preserved leases: those that this node owns, and those whose owner has failed.
     private var ownPreserved: Set<UInt32> = []
     private var othersPreserved: Set<UInt32> = []
-    /// Granted leases that changed, for who keeps them on a disk; nil when nobody does.
+    /// The IDs of granted leases that have changed and need to be persisted. Nil if persistence is off.
     var touched: Set<Int64>?
 
     private static let sharedMark = UInt16(1) << 15
     private static let suspendedMark = UInt16(1) << 14
-    /// The home of leases that an external store counts.
+    /// The owner number of leases that an external store manages.
     private static let mirrorHome = suspendedMark - 1
     private static let ownMark = Int64(1) << 62
     private static let serialMask = (UInt64(1) << 38) - 1
-    /// Leases looked at in one go for whether they have run out.
+    /// The maximum number of leases examined in one expiry pass.
     private static let looksMax = 4_096
 
     init(node: String, origin: UInt64, slotsMax: Int) {
@@ -58,23 +61,23 @@ struct LeaseTable {
 
     // MARK: Reading
 
-    /// The slot of a live lease.
+    /// Returns the slot of a live lease.
     func slot(of id: LeaseID) -> UInt32? {
         if let slot = Self.ownSlot(of: id), slot < ids.count, ids[slot] == id.rawValue { return UInt32(slot) }
         return granted[id.rawValue]
     }
 
-    /// The slot that the id of a lease of one entry holds; nil for other ids.
+    /// Returns the slot encoded in a single-entry lease's ID, or nil for other IDs.
     static func ownSlot(of id: LeaseID) -> Int? {
         id.rawValue & ownMark != 0 && id.rawValue > 0 ? Int(id.rawValue & 0xff_ffff) : nil
     }
 
-    /// The slot of a live lease of a tenant, whatever kind of its namespaces is given; nil for those of others.
+    /// Returns the slot of a live lease, or nil if it belongs to another tenant. The kind of `namespace` is ignored.
     func slot(of id: LeaseID, in namespace: Namespace) -> UInt32? {
         slot(of: id).flatMap { self.namespace($0).isOfSameTenant(as: namespace) ? $0 : nil }
     }
 
-    /// Whose a lease is: a namespace of its tenant.
+    /// Returns a namespace of the tenant that the lease belongs to.
     func namespace(_ slot: UInt32) -> Namespace {
         guard isShared(slot) else { return owner(slot).first?.namespace ?? .default }
         return tenants.tenant(of: id(slot))
@@ -86,26 +89,26 @@ struct LeaseTable {
     func id(_ slot: UInt32) -> LeaseID { LeaseID(ids[Int(slot)]) }
     func owner(_ slot: UInt32) -> LeaseOwner { owners[Int(slot)] }
     func length(_ slot: UInt32) -> Int64 { lengths[Int(slot)] }
-    /// Whether the lease does not run, wherever it is counted.
+    /// Returns whether the lease is suspended (does not count down), whichever node owns it.
     func isSuspended(_ slot: UInt32) -> Bool { homes[Int(slot)] & Self.suspendedMark != 0 }
-    /// Whether this node counts the lease.
+    /// Returns whether this node owns the lease.
     func isHome(_ slot: UInt32) -> Bool { home(slot) == 0 }
     func homeName(_ slot: UInt32) -> String { isMirrored(slot) ? "" : homeNames.names[Int(home(slot))] }
-    /// Whether an external store counts the lease.
+    /// Returns whether an external store manages the lease.
     func isMirrored(_ slot: UInt32) -> Bool { home(slot) == Self.mirrorHome }
-    /// Whether the length of the lease is known; that of a mirrored one comes later than the lease.
+    /// Returns whether the lease's duration is known. A mirrored lease is created before its duration has been fetched.
     func hasLength(_ slot: UInt32) -> Bool { lengths[Int(slot)] >= 0 }
     private func home(_ slot: UInt32) -> UInt16 {
         homes[Int(slot)] & ~(Self.sharedMark | Self.suspendedMark)
     }
 
-    /// Whether the lease was granted by itself and may own many keys.
+    /// Returns whether this is a granted lease, which exists independently of its keys and may have many.
     func isShared(_ slot: UInt32) -> Bool { homes[Int(slot)] & Self.sharedMark != 0 }
 
     func info(_ slot: UInt32, now: Int64) -> LeaseInfo {
         let deadline = deadlines.deadline(slot)
         let isSuspended = isSuspended(slot)
-        // A lease counted elsewhere is shown with its whole length: what is left is known only there.
+        // Only the owner knows the remaining time, so report the full duration for another node's lease.
         let isElsewhere = deadline < 0 && !deadlines.isPreserved(slot)
         let remaining = isElsewhere ? length(slot) : max(0, deadline &- now)
         return LeaseInfo(
@@ -113,15 +116,15 @@ struct LeaseTable {
             renewedAt: renewals[Int(slot)], home: homeName(slot), isSuspended: isSuspended, namespace: namespace(slot))
     }
 
-    /// How many slots there are, free ones included.
+    /// The number of slots, including free ones.
     var slotCount: Int { ids.count }
 
-    /// Ids in ascending order; only granted ones when `sharedOnly`. O(n log n).
+    /// Returns all lease IDs in ascending order, or only those of granted leases if `sharedOnly`. O(n log n).
     func allIDs(sharedOnly: Bool) -> [LeaseID] { ids(in: ids.indices, sharedOnly: sharedOnly).sorted() }
 
-    /// Ids of the leases in some slots.
+    /// Returns the IDs of the leases in a range of slots.
     ///
-    /// - Parameter namespace: whose; nil: all tenants'.
+    /// - Parameter namespace: The tenant to filter by, or nil for all tenants.
     func ids(in slots: Range<Int>, sharedOnly: Bool, of namespace: Namespace? = nil) -> [LeaseID] {
         slots.filter { slot in
             ids[slot] != 0 && (!sharedOnly || isShared(UInt32(slot)))
@@ -129,7 +132,8 @@ struct LeaseTable {
         }.map { LeaseID(ids[$0]) }
     }
 
-    /// The earliest deadline counted here. O(slots); for the simulator, which jumps from event to event.
+    /// Returns the earliest deadline of the leases that this node owns. O(slots). Used by the simulator to skip to the
+    /// next event.
     func nextDeadline() -> Int64? {
         var earliest: Int64?
         for slot in ids.indices where ids[slot] != 0 && isHome(UInt32(slot)) {
@@ -148,7 +152,7 @@ struct LeaseTable {
 
     // MARK: Writing
 
-    /// An id that no lease has: for a lease of one entry in `slot`, or a granted one.
+    /// Returns an unused lease ID that encodes `slot`. Used for both single-entry and granted leases.
     private mutating func freshID(slot: UInt32) -> Int64 {
         while true {
             nextSerial = (nextSerial &+ 1) & Self.serialMask
@@ -157,9 +161,9 @@ struct LeaseTable {
         }
     }
 
-    /// Takes a slot; nil when `isFull`. The lease neither runs nor owns anything yet.
+    /// Allocates a slot, or returns nil if `isFull`. The new lease is not started and has no entries.
     ///
-    /// - Parameter namespace: of the tenant that it is granted to.
+    /// - Parameter namespace: A namespace of the tenant that the lease is granted to.
     mutating func allocate(
         id: LeaseID?, shared: Bool, length: Int64, home: UInt16 = 0, of namespace: Namespace = .default
     ) -> UInt32? {
@@ -197,13 +201,13 @@ struct LeaseTable {
         wheel.grow()
     }
 
-    /// Makes a granted lease the namespace's tenant's.
+    /// Reassigns a granted lease to the tenant of `namespace`.
     mutating func give(_ slot: UInt32, to namespace: Namespace) {
         tenants.remove(id(slot))
         tenants.insert(id(slot), of: namespace)
     }
 
-    /// Ends a lease. Its deadline stays readable until the slot is used again, which happens as late as possible.
+    /// Frees a lease's slot. Its deadline stays readable until the slot is reused, which happens as late as possible.
     mutating func release(_ slot: UInt32) {
         let index = Int(slot)
         guard ids[index] != 0 else { return }
@@ -222,17 +226,19 @@ struct LeaseTable {
         free.append(slot)
     }
 
-    /// Notes a heartbeat for a lease that another node counts.
+    /// Records a heartbeat for a lease that another node owns.
     mutating func noteHeartbeat(_ slot: UInt32, now: Moment) { heartbeats[slot] = now.monotonic }
 
-    /// How many milliseconds ago an owner renewed a lease here that another node counts, if that was within its length.
+    /// For a lease that another node owns, returns the milliseconds since this node last received a heartbeat, or nil
+    /// if there was none within the lease's duration.
     func heartbeatAge(_ slot: UInt32, now: Moment) -> Int64? {
         guard let last = heartbeats[slot], !isHome(slot), !isSuspended(slot) else { return nil }
         let age = now.monotonic &- last
         return age < lengths[Int(slot)] ? age : nil
     }
 
-    /// Starts or restarts the lease: its full length from `age` milliseconds ago, or no running at all while suspended.
+    /// Starts or restarts a lease with its full duration, counted from `age` milliseconds ago. A suspended lease gets
+    /// no deadline.
     mutating func start(_ slot: UInt32, length: Int64, suspended: Bool, age: Int64 = 0, now: Moment) {
         let index = Int(slot)
         if touched != nil, isShared(slot), lengths[index] != length || isSuspended(slot) != suspended {
@@ -265,12 +271,12 @@ struct LeaseTable {
         homes[index] = suspended ? homes[index] | Self.suspendedMark : homes[index] & ~Self.suspendedMark
     }
 
-    /// Restarts the lease with the length it has; a suspended one stays so.
+    /// Restarts a lease with its current duration. A suspended lease stays suspended.
     mutating func renew(_ slot: UInt32, now: Moment) {
         start(slot, length: lengths[Int(slot)], suspended: isSuspended(slot), now: now)
     }
 
-    /// Restarts the lease as of `age` milliseconds ago, unless it runs longer already.
+    /// Restarts a lease as of `age` milliseconds ago, unless its deadline is already later.
     mutating func renew(_ slot: UInt32, age: Int64, now: Moment) {
         guard isHome(slot), !isSuspended(slot) else { return }
         let age = min(max(age, 0), lengths[Int(slot)])
@@ -281,9 +287,9 @@ struct LeaseTable {
         wheel.schedule(slot, deadline: deadline, now: now.monotonic)
     }
 
-    /// Has a lease that has run out looked at again later.
+    /// Schedules an expired lease to be checked again at `time`.
     mutating func lookAgain(_ slot: UInt32, at time: Int64, now: Int64) {
-        // The wheel would leave it in the bucket that has just been passed.
+        // Otherwise `schedule` would leave it in the earlier bucket, which has just been processed.
         wheel.cancel(slot)
         wheel.schedule(slot, deadline: time, now: now)
     }
@@ -297,7 +303,7 @@ struct LeaseTable {
         deadlines.set(slot, value)
     }
 
-    /// What is wrong with the counts, nil when nothing is. O(slots).
+    /// Returns a description of the first violated invariant, or nil if there is none. O(slots).
     func checkInvariants() -> String? {
         let used = ids.indices.filter { ids[$0] != 0 }.map { UInt32($0) }
         if used.count(where: { isHome($0) }) != ownCount { return "the number of own leases is wrong" }
@@ -309,25 +315,26 @@ struct LeaseTable {
         return isSame ? nil : "the preserved leases are not those that are marked"
     }
 
-    // MARK: Leases that are over and preserved
+    // MARK: Preserved leases
 
-    /// Leases that this node counts and preserves.
+    /// The number of preserved leases that this node owns.
     var ownPreservedCount: Int { ownPreserved.count }
 
-    /// Marks a lease as over and preserved, until it is started, ended or counted elsewhere. The caller has it looked
-    /// at again.
+    /// Marks an expired lease as preserved until it is restarted, released or changes owner. The caller must schedule
+    /// the next check.
     mutating func preserve(_ slot: UInt32) {
         setDeadline(slot, LeaseDeadlines.overAndPreserved)
         if isHome(slot) { ownPreserved.insert(slot) } else { othersPreserved.insert(slot) }
         deadlines.preservedCount = ownPreserved.count + othersPreserved.count
     }
 
-    /// Takes the mark off the leases that another node counts: whether they are over is not known here any more.
+    /// Clears the preserved mark from another node's leases, because this node no longer knows whether they have
+    /// expired.
     mutating func endPreserving(countedBy home: String) {
         for slot in othersPreserved where ByteOrder.same(homeName(slot), home) { rest(slot) }
     }
 
-    /// The names of the nodes that count the leases in some slots.
+    /// Returns the names of the nodes that own the leases in a range of slots.
     func homes(in slots: Range<Int>) -> [String] {
         let used = homeNumbersInUse(in: slots)
         return homeNames.names.indices.filter { used[$0] }.map { homeNames.names[$0] }
@@ -341,13 +348,13 @@ struct LeaseTable {
         return used
     }
 
-    /// Those of some slots whose leases a node counts.
+    /// Returns the slots in the range whose leases the named node owns.
     func slots(countedBy name: String, in slots: Range<Int>) -> [UInt32] {
         guard let number = homeNames.number(of: name) else { return [] }
         return slots.filter { ids[$0] != 0 && home(UInt32($0)) == number }.map { UInt32($0) }
     }
 
-    /// The same without what only finds and ends leases: a copy that costs nothing to make and little to have.
+    /// A read-only copy without the structures for finding and expiring leases. It is cheap to create and to retain.
     var facts: LeaseTable {
         var facts = self
         facts.owners = Column()
@@ -358,13 +365,13 @@ struct LeaseTable {
         return facts
     }
 
-    // MARK: Leases that an external store counts
+    // MARK: Leases mirrored from an external store
 
-    /// What a lease is taken for until its length is known: its half is the TTL of what has neither TTL nor lease, an
-    /// hour, and shortens no usual one.
+    /// The duration assumed for a mirrored lease until the real one is known. Half of it is one hour, the default TTL
+    /// without a lease, so it does not shorten typical TTLs.
     private static let assumedLength: Int64 = 7_200_000
 
-    /// Takes a slot for a lease of an external store, of which only the id is known yet; nil when `isFull`.
+    /// Allocates a slot for an external store's lease of which only the ID is known so far. Returns nil if `isFull`.
     mutating func allocateMirrored(_ id: LeaseID, of namespace: Namespace) -> UInt32? {
         guard let slot = allocate(id: id, shared: true, length: -1, home: Self.mirrorHome, of: namespace) else {
             return nil
@@ -373,8 +380,8 @@ struct LeaseTable {
         return slot
     }
 
-    /// Notes the length of a mirrored lease and what is left of it. When that is over without a later word the lease
-    /// was renewed elsewhere: it rests.
+    /// Records a mirrored lease's duration and remaining time. If that time passes without an update, the lease is
+    /// assumed to have been renewed elsewhere (see `rest`).
     mutating func setMirrored(_ slot: UInt32, length: Int64, remaining: Int64, now: Moment) {
         let deadline = now.monotonic &+ remaining
         lengths[Int(slot)] = length
@@ -384,7 +391,7 @@ struct LeaseTable {
         wheel.schedule(slot, deadline: deadline, now: now.monotonic)
     }
 
-    /// Notes that a mirrored lease does not run.
+    /// Marks a mirrored lease as suspended.
     mutating func suspendMirrored(_ slot: UInt32, length: Int64, renewedAt: Int64) {
         lengths[Int(slot)] = length
         renewals[Int(slot)] = renewedAt
@@ -393,33 +400,34 @@ struct LeaseTable {
         wheel.cancel(slot)
     }
 
-    /// Milliseconds since the end of a mirrored lease, as it is known here; nil when it is not.
+    /// Returns the milliseconds since a mirrored lease's last known deadline, or nil if the deadline is unknown.
     func millisecondsOverdue(_ slot: UInt32, now: Moment) -> Int64? {
         guard isMirrored(slot), hasLength(slot), !isSuspended(slot) else { return nil }
         return now.unix &- renewals[Int(slot)] &- lengths[Int(slot)]
     }
 
-    /// Notes that a mirrored lease ended when it was to: who looks at its entries again reads when that was.
+    /// Records that a mirrored lease expired on schedule, so that later readers of its entries see the real expiry
+    /// time.
     mutating func endMirrored(_ slot: UInt32, overdue: Int64, now: Moment) {
         setDeadline(slot, max(0, now.monotonic &- overdue))
         wheel.cancel(slot)
     }
 
-    /// Marks a lease as counted elsewhere, how far is not known.
+    /// Marks a lease as tracked elsewhere, with an unknown remaining time, and removes it from the timer wheel.
     mutating func rest(_ slot: UInt32) {
         setDeadline(slot, LeaseDeadlines.elsewhere(lengthMilliseconds: lengths[Int(slot)]))
         wheel.cancel(slot)
     }
 
-    /// Makes `home` the node that counts this lease, which the caller then starts.
+    /// Sets the lease's owner node. The caller must then start the lease.
     mutating func setHome(_ slot: UInt32, _ home: UInt16) {
         if isShared(slot) { touched?.insert(ids[Int(slot)]) }
         ownCount += (home == 0 ? 1 : 0) - (isHome(slot) ? 1 : 0)
         homes[Int(slot)] = home | (homes[Int(slot)] & (Self.sharedMark | Self.suspendedMark))
     }
 
-    /// Whether an operation of this version may say who counts a granted lease; notes it when so. Every order of the
-    /// lease's writes ends with the home that the greatest of them names.
+    /// Returns whether an operation with this version may set the lease's owner, and records the version if so. In
+    /// whatever order a granted lease's writes arrive, the greatest version determines the owner.
     mutating func takesHome(_ slot: UInt32, of version: Version) -> Bool {
         guard isShared(slot) else { return true }
         if let known = homeVersions[slot], version < known { return false }
@@ -427,13 +435,13 @@ struct LeaseTable {
         return true
     }
 
-    /// The number of a node's name; 0 is this node. Up to 16,383 names are told apart at a time.
+    /// Returns the interned number of a node name; 0 is this node. Up to 16,383 names can be distinguished at a time.
     mutating func homeNumber(_ name: String) -> UInt16 {
         if let number = homeNames.number(of: name) { return number }
         return homeNames.add(name, inUse: homeNames.isFull ? homeNumbersInUse(in: ids.indices) : [])
     }
 
-    /// Puts the numbers back as they were.
+    /// Restores a lease to the state saved in `record`.
     mutating func restore(_ record: LeaseRecord, now: Int64) {
         let index = Int(record.slot)
         lengths[index] = record.length
@@ -452,17 +460,17 @@ struct LeaseTable {
         }
     }
 
-    /// Hangs an entry on its lease, in the place of its predecessor of the same key.
+    /// Attaches an entry to its lease, replacing any entry with the same key.
     mutating func attach(_ entry: Entry) {
         if entry.lease != nil { change(entry.deadlineSlot) { $0.attach(entry, isShared: $1) } }
     }
 
-    /// Takes an entry off its lease, if it still hangs there.
+    /// Detaches an entry from its lease, if it is still attached.
     mutating func detach(_ entry: Entry) {
         if entry.lease != nil { change(entry.deadlineSlot) { owner, _ in owner.detach(entry) } }
     }
 
-    /// Takes entries off their leases, given in the order of namespaces and keys.
+    /// Detaches entries from their leases. The entries must be sorted by namespace and key.
     mutating func detach(all entries: [Entry]) {
         var rest = entries[...]
         while let first = rest.first {
@@ -474,14 +482,14 @@ struct LeaseTable {
 
     private mutating func change(_ slot: UInt32, _ body: (inout LeaseOwner, _ isShared: Bool) -> Void) {
         var owner = owners[Int(slot)]
-        // Else a tree of keys would be one of two copies.
+        // Make the tree uniquely referenced, to avoid a copy on write.
         if case .many = owner { owners[Int(slot)] = .nobody }
         body(&owner, isShared(slot))
         owners[Int(slot)] = owner
     }
 
-    /// Slots of leases that have run out here, in the order of their deadlines, at most `limit`, and whether there are
-    /// no more. The caller ends each of them before it asks again.
+    /// Returns up to `limit` slots whose deadline has passed, in deadline order, and whether those are all. The caller
+    /// must release or reschedule each one before calling again.
     mutating func due(now: Int64, limit: Int, _ steps: StepCount) -> (slots: [UInt32], isAll: Bool) {
         let deadlines = deadlines
         let found = wheel.advance(to: now, limit: limit, looksMax: Self.looksMax) { deadlines.deadline($0) }

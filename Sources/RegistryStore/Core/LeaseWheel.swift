@@ -1,19 +1,20 @@
-/// Which leases may have ended: a timer wheel over slots, with links in arrays instead of objects.
+/// A timer wheel that finds leases that may have expired. Slots are linked through arrays, so it needs no per-lease
+/// objects.
 ///
-/// A slot lies in the bucket of a tick at or before its deadline. A renewal does not move it: when the bucket comes
-/// up, the caller looks at the real deadline and puts the slot where it then belongs. Deadlines beyond the wheel's span
-/// lie in its farthest bucket and are looked at again there. All operations but `advance` are O(1).
+/// A slot is in the bucket of a tick at or before its deadline. A renewal does not move it: when the bucket comes due,
+/// the real deadline is read and the slot is moved accordingly. Deadlines beyond the wheel's span go in the farthest
+/// bucket and are rechecked from there. All operations except `advance` are O(1).
 struct LeaseWheel {
-    /// Milliseconds of one bucket, as a power of two.
+    /// The base-2 logarithm of the milliseconds that one bucket covers.
     private static let tickBits: Int64 = 6
-    /// Buckets: a span of 4.4 minutes.
+    /// The number of buckets, which gives a span of 4.4 minutes.
     private static let bucketCount = 4096
 
     private var buckets = [SlotList](repeating: SlotList(), count: LeaseWheel.bucketCount)
     private var links = SlotLinks()
-    /// The bucket that holds the slot, or `unlinked`. It comes up at its next tick.
+    /// The bucket that holds each slot, or `unlinked`. The slot is checked at that bucket's next tick.
     private var places = Column<UInt16>()
-    /// The first tick whose bucket may hold slots that are due; nil until the first slot comes.
+    /// The first tick whose bucket may hold due slots. Nil until the first slot is scheduled.
     private var firstTick: Int64?
 
     private static func tick(_ milliseconds: Int64) -> Int64 { milliseconds >> tickBits }
@@ -21,13 +22,14 @@ struct LeaseWheel {
     private static let lastBucket = Int64(bucketCount - 1)
     private static let unlinked = UInt16.max
 
-    /// Makes room for one more slot.
+    /// Adds capacity for one more slot.
     mutating func grow() {
         links.grow()
         places.append(Self.unlinked)
     }
 
-    /// Puts a slot where its deadline belongs, unless it lies in an earlier bucket, which will do.
+    /// Moves a slot to the bucket for its deadline. A slot in an earlier bucket is left there, because it will be
+    /// rechecked in time.
     mutating func schedule(_ slot: UInt32, deadline: Int64, now: Int64) {
         let current = firstTick ?? Self.tick(now)
         firstTick = current
@@ -54,18 +56,18 @@ struct LeaseWheel {
         places[Int(slot)] = Self.unlinked
     }
 
-    /// What `advance` found.
+    /// The result of `advance`.
     struct Advance {
         /// Slots whose deadline has passed.
         var due: [UInt32] = []
-        /// Slots looked at.
+        /// The number of slots examined.
         var looks = 0
-        /// Whether nothing more can be found at this time.
+        /// Whether another call with the same time would find nothing more.
         var isDone = true
     }
 
-    /// Goes on to `now` and gives slots whose deadline has passed, at most `limit`; those stay in the wheel until they
-    /// are cancelled or scheduled anew. Never more than one round, and no more than `looksMax` slots are looked at.
+    /// Advances to `now` and returns up to `limit` slots whose deadline has passed. They stay in the wheel until they
+    /// are cancelled or rescheduled. One call covers at most one revolution and examines at most `looksMax` slots.
     mutating func advance(
         to now: Int64, limit: Int, looksMax: Int = .max, deadline: (UInt32) -> Int64
     ) -> Advance {
@@ -73,14 +75,14 @@ struct LeaseWheel {
         let target = Self.tick(now)
         guard let firstTick, target >= firstTick else { return advance }
         var hasMoved = false
-        // One round meets every slot.
+        // One revolution visits every slot.
         for tick in max(firstTick, target - Self.lastBucket)...target {
             self.firstTick = tick
             var slot = buckets[Self.bucket(tick)].first
             while slot != SlotLinks.none {
                 guard advance.looks < looksMax, advance.due.count < limit || deadline(slot) > now else {
-                    // Due slots are still linked here: the caller takes them out before it advances again. What is due
-                    // later in this tick stays in front, and is looked at again when that time has come.
+                    // Due slots are still linked here, and the caller removes them before advancing again. Slots that
+                    // are due later in this tick stay at the front and are rechecked then.
                     advance.isDone = advance.due.isEmpty && !hasMoved && tick == target
                     return advance
                 }
@@ -88,7 +90,7 @@ struct LeaseWheel {
                 let end = deadline(slot)
                 advance.looks += 1
                 if end > now {
-                    // No farther than the last tick before this bucket comes up again: it would be met here once more.
+                    // Move it at most to the last tick before this bucket recurs, or this loop would visit it again.
                     let wanted = min(max(Self.tick(end), target), tick + Self.lastBucket)
                     if wanted != tick {
                         cancel(slot)

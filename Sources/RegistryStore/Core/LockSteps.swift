@@ -1,27 +1,27 @@
-/// Counts what is done in one go while everybody else waits for the store: each entry, lease, change or removal that is
-/// looked at in a walk, or changed, is a step.
+/// Counts the work done during one hold of the store's lock. Each entry, lease, change or tombstone that is scanned or
+/// modified is one step.
 final class StepCount {
     private var count = 0
 
     func add(_ steps: Int = 1) { count &+= steps }
 
-    /// What was counted since the last call.
+    /// Returns the count and resets it.
     func take() -> Int {
         defer { count = 0 }
         return count
     }
 }
 
-/// How many steps the holds of the store's lock took since the start: what one of them does, all others wait for.
-/// What happens before the doors open is not in it.
+/// A histogram of the steps taken per hold of the store's lock, which shows how long other callers had to wait. Work
+/// done before the APIs start serving is excluded.
 package struct LockSteps: Hashable, Sendable {
-    /// The upper bounds of the buckets; a last bucket has what is more.
+    /// The upper bounds of the buckets. One more bucket holds larger values.
     package static let bounds = [1, 10, 100, 1_000, 10_000, 100_000]
 
-    /// Holds by their steps, each in one bucket.
+    /// The number of lock holds in each bucket (not cumulative).
     package private(set) var holds = [Int](repeating: 0, count: LockSteps.bounds.count + 1)
     package private(set) var total = 0
-    /// The most steps of one hold.
+    /// The largest number of steps in one hold.
     package private(set) var greatest = 0
 
     package init() {}

@@ -1,9 +1,10 @@
-/// Last writer wins: per key the greatest version stays, be it a value or a removal.
+/// Last writer wins: for each key the greatest version is retained, whether it is a value or a removal.
 ///
-/// Versions are totally ordered and unique (a dot belongs to one operation), so keeping the greatest is commutative,
-/// associative and idempotent: any set of operations leads to one state, in any order and with any repetition.
+/// Versions are totally ordered and unique (each dot identifies one operation), so taking the greatest is commutative,
+/// associative and idempotent. A set of operations therefore gives the same state in any order and with any duplicates.
 enum MergeRule {
-    /// Whether an operation replaces what is known of its key; `known` is the version of the entry or its tombstone.
+    /// Returns whether an incoming operation replaces its key's state. `known` is the version of the entry or its
+    /// tombstone.
     static func wins(_ incoming: Version, over known: Version?) -> Bool {
         guard let known else { return true }
         return known < incoming

@@ -1,18 +1,18 @@
 import DequeModule
 
-/// What a key was before one of the changes that the feed keeps.
+/// The state of a key just before one of the changes in the feed.
 final class PastEntry: Sendable {
     let namespace: Namespace
     let key: [UInt8]
-    /// Revision of the change.
+    /// The revision of the change.
     let revision: Int64
-    /// The entry that was replaced or removed; nil when the key was absent.
+    /// The entry that was replaced or removed, or nil if the key did not exist.
     let entry: Entry?
-    /// Whether the key was there after the change.
+    /// Whether the key existed after the change.
     let leavesEntry: Bool
-    /// The place of the change in the feed, as `ChangeFeed.changes(from:)` counts.
+    /// The change's serial number in the feed, as used by `ChangeFeed.changes(from:)`.
     fileprivate let serial: Int
-    /// Sorts the changes of a namespace by key, then by age.
+    /// The sort key within a namespace: by key, then oldest first.
     let place: [UInt8]
 
     fileprivate init(_ change: Change, revision: Int64, serial: Int) {
@@ -26,21 +26,21 @@ final class PastEntry: Sendable {
     }
 }
 
-/// Past entries by namespace and key, those of one key from the oldest on.
+/// Orders past entries by namespace and key, then oldest first.
 enum PastOrder: TreeOrder {
     static func sortBytes(of element: PastEntry) -> SortBytes {
         SortBytes(element.namespace.text, then: element.place)
     }
 
-    /// Before all past entries of a key and of the keys after it.
+    /// Returns a search key that sorts before all past entries of `key` and of later keys.
     static func start(_ namespace: Namespace, _ key: [UInt8]) -> [UInt8] {
         SortBytes(namespace.text, then: marked(key)).joined
     }
 
-    /// After all past entries of a namespace.
+    /// Returns a search key that sorts after all past entries of a namespace.
     static func end(_ namespace: Namespace) -> [UInt8] { Array(namespace.text.utf8) + [1] }
 
-    /// Before what a key was after a revision.
+    /// Returns a search key that sorts just before the first change to `key` after `revision`.
     static func probe(_ namespace: Namespace, _ key: [UInt8], after revision: Int64) -> [UInt8] {
         SortBytes(namespace.text, then: place(key, revision: revision, serial: .max)).joined
     }
@@ -57,26 +57,28 @@ enum PastOrder: TreeOrder {
         return place
     }
 
-    /// Two zero octets end a key, so that nothing of another one lies between its places; one within it is marked.
+    /// Escapes zero bytes in a key. Two zero bytes terminate the key in a sort key, so the changes of one key stay
+    /// contiguous.
     private static func marked(_ key: [UInt8]) -> [UInt8] {
         key.contains(0) ? key.flatMap { $0 == 0 ? [0, 1] : [$0] } : key
     }
 }
 
-/// Finds what a key was at an earlier revision, at the cost of the key's own history.
+/// An index of the change feed by key, for reading at an earlier revision in time proportional to the key's own
+/// history.
 ///
-/// Writes do nothing for it: who reads the past takes in first what has changed since somebody did, in steps between
-/// which others may write.
+/// Writes do not add to it. Instead, a historical read first indexes the changes since the previous one, in chunks
+/// between which writers can run.
 struct PastIndex {
     private(set) var tree = OrderedTree<PastOrder>()
-    /// The same by age.
+    /// The same entries, oldest first.
     private var entries = Deque<PastEntry>()
-    /// The place in the feed from which on nothing has been taken in.
+    /// The serial number of the first change in the feed that is not indexed yet.
     private var next = 0
 
-    /// Takes in what the feed has and this has not, up to `max` changes.
+    /// Indexes up to `max` new changes from the feed.
     ///
-    /// - Returns: whether it has all.
+    /// - Returns: Whether the index has caught up.
     mutating func follow(_ feed: ChangeFeed, max: Int, _ steps: StepCount) -> Bool {
         guard forget(feed, max: max, steps) else { return false }
         next = Swift.max(next, feed.dropped)
@@ -90,16 +92,16 @@ struct PastIndex {
         return next == feed.end
     }
 
-    /// The changes after a revision by age; nil when they are more than `max`.
+    /// Returns the changes after `revision`, oldest first, or nil if there are more than `max`.
     func changes(after revision: Int64, max: Int) -> [PastEntry]? {
         if entries.count > max, entries[entries.count - max - 1].revision > revision { return nil }
         return Array(entries.suffix(max).drop { $0.revision <= revision })
     }
 
-    /// Forgets what the feed has forgotten, up to `max` changes. Every write does so for a few: then nothing is kept
-    /// for long when nobody reads the past any more.
+    /// Removes up to `max` changes that the feed has dropped. Every write removes a few, so the index drains when
+    /// historical reads stop.
     ///
-    /// - Returns: whether nothing of that is left.
+    /// - Returns: Whether no dropped changes remain.
     @discardableResult
     mutating func forget(_ feed: ChangeFeed, max: Int, _ steps: StepCount) -> Bool {
         for _ in 0..<max {

@@ -1,10 +1,12 @@
 import DNSWire
 
-/// Reads SkyDNS values that are written plainly, as most clients write them: one object with nothing but SkyDNS's own
-/// fields, under their very names, texts of printable ASCII without escapes, and short whole numbers. What they mean is
-/// what `SkyDNSValue` says, at a tenth of its time; everything else is left to that.
+/// A fast parser for the simple SkyDNS values that most clients write.
+///
+/// It accepts one object with only SkyDNS's own fields, spelled exactly, whose values are printable ASCII strings
+/// without escapes or short integers. It gives the same result as `SkyDNSValue` in a tenth of the time. All other
+/// values are left to `SkyDNSValue`.
 enum PlainValue {
-    /// Nil for what is not written plainly.
+    /// Returns nil if the value needs the full parser.
     static func read(_ bytes: [UInt8]) -> Registration? {
         var registration = Registration(host: .none)
         var offset = 0
@@ -17,7 +19,7 @@ enum PlainValue {
         return take("}", bytes, &offset) && offset == bytes.count ? registration : nil
     }
 
-    /// By the octets of their names, the last one lowest.
+    /// The raw value is the field name's bytes as a big-endian integer.
     private enum Field: UInt64 {
         case host = 0x686f_7374
         case port = 0x706f_7274
@@ -70,7 +72,7 @@ enum PlainValue {
         return true
     }
 
-    /// Passes over a text; gives the place of what stands between its quotes.
+    /// Consumes a string and returns the byte range between its quotes.
     private static func text(_ bytes: [UInt8], _ offset: inout Int) -> Range<Int>? {
         guard take("\"", bytes, &offset) else { return nil }
         let start = offset

@@ -1,16 +1,17 @@
-/// Entries of a key range.
+/// The result of reading a key range.
 package struct RangeResult: Sendable {
-    /// In key order, at most as many as asked for.
+    /// The entries in key order, up to the requested limit.
     package let entries: [Entry]
-    /// All entries of the range, those beyond the limit included.
+    /// The number of entries in the range, including those beyond the limit.
     package let totalCount: Int
-    /// Whether the limit cut something off.
+    /// Whether the limit truncated the result.
     package let more: Bool
-    /// Revision of the store when it was read.
+    /// The store's revision at the time of the read.
     package let revision: Int64
 }
 
-/// Entries that were asked for: few are read at once, many from a copy of the tree while others use the store again.
+/// A range read. A small range is read immediately under the lock; a large one is read from a snapshot after the lock
+/// is released.
 enum RangeReading: Sendable {
     case read(RangeResult)
     case open(RangeRead)
@@ -23,24 +24,24 @@ enum RangeReading: Sendable {
     }
 }
 
-/// A range as it was at one moment, now or earlier.
+/// A snapshot from which to read a key range, at the current or an earlier revision.
 struct RangeRead: Sendable {
     let namespace: Namespace
     let lower: [UInt8]
-    /// Nil: to the end.
+    /// The exclusive upper bound, or nil for no bound.
     let upper: [UInt8]?
     let limit: Int
-    /// Of the store at that moment.
+    /// The store's revision when the snapshot was taken.
     let revision: Int64
     let keys: OrderedTree<KeyOrder>
-    /// For the state after an earlier revision: what was there since.
+    /// For a read at an earlier revision, the changes to undo.
     var past: Past?
 
     struct Past: Sendable {
         let tree: OrderedTree<PastOrder>
         let revision: Int64
-        /// All changes after the revision by age, where they are few: who lists many keys in pages, all as they were
-        /// when the first was read, would go through their whole history for each page.
+        /// All changes after the revision, oldest first, if there are few. Without this, a paginated list at a fixed
+        /// revision would scan the range's whole history for each page.
         let recent: [PastEntry]?
     }
 
@@ -54,7 +55,7 @@ struct RangeRead: Sendable {
         return RangeResult(entries: entries, totalCount: total, more: entries.count < total, revision: revision)
     }
 
-    /// Changes that reading it goes through at most. O(log n).
+    /// An upper bound on the number of changes that the read scans. O(log n).
     var pastCount: Int {
         guard let past, upper != lower + [0] else { return 0 }
         if let recent = past.recent { return recent.count }
@@ -62,7 +63,7 @@ struct RangeRead: Sendable {
         return max(0, past.tree.rank(end) - past.tree.rank(PastOrder.start(namespace, lower)))
     }
 
-    /// One key, at the cost of its own history.
+    /// Reads a single key, in time proportional to its own history.
     private func one(_ past: OrderedTree<PastOrder>, after revision: Int64) -> RangeResult {
         let next = past.first(atOrAfter: PastOrder.probe(namespace, lower, after: revision))
         let isOfKey = next.map { $0.key == lower && $0.namespace == namespace } ?? false
@@ -72,7 +73,8 @@ struct RangeRead: Sendable {
             revision: self.revision)
     }
 
-    /// What the keys were that have changed since, by key, and how many more of them there were then than now.
+    /// Returns the earlier state of each key that has changed since, in key order, and how many more keys existed then
+    /// than now.
     private func changed(_ past: Past) -> (entries: [PastEntry], difference: Int) {
         var changed: [PastEntry] = []
         var difference = 0
@@ -82,7 +84,7 @@ struct RangeRead: Sendable {
                 return false
             }
             guard item.revision > past.revision else { return true }
-            // The first change after the moment knows what was there at it, the last one what is there now.
+            // A key's first change after the revision gives its state then, and its last change gives its state now.
             if changed.last?.key != item.key {
                 if isThere { difference -= 1 }
                 if item.entry != nil { difference += 1 }
@@ -100,7 +102,7 @@ struct RangeRead: Sendable {
         return (changed, isThere ? difference - 1 : difference)
     }
 
-    /// The present entries with those of some keys replaced by older ones.
+    /// Returns the current entries, with changed keys reverted to their earlier state.
     private func merge(_ changed: [PastEntry], wanted: Int) -> [Entry] {
         var entries: [Entry] = []
         entries.reserveCapacity(wanted)
@@ -126,13 +128,13 @@ struct RangeRead: Sendable {
 }
 
 extension OrderedTree<KeyOrder> {
-    /// How many keys a range has. O(log n).
+    /// Returns the number of keys in a range. O(log n).
     func count(from lower: [UInt8], to upper: [UInt8]?) -> Int {
         guard let upper else { return count - rank(lower) }
         return ByteOrder.compare(lower, upper) < 0 ? rank(upper) - rank(lower) : 0
     }
 
-    /// The entries of a range. O(log n + entries given).
+    /// Returns the entries in a range. O(log n + entries returned).
     func range(_ lower: [UInt8], _ upper: [UInt8]?, limit: Int, revision: Int64) -> RangeResult {
         let total = count(from: lower, to: upper)
         let wanted = min(total, max(limit, 0))

@@ -1,60 +1,65 @@
-/// What a revision means that a client names.
+/// How a revision supplied by a client relates to this node's history.
 package enum RevisionMeaning: Hashable, Sendable {
-    /// This node gave it, and nothing that it told until then was lost. Whether its history is kept the feed says.
+    /// This node issued the revision, and no change that it reported up to then was lost. The change feed determines
+    /// whether its history is still available.
     case known
-    /// This node will give it.
+    /// This node has not reached the revision yet.
     case future
-    /// Another node gave it, or this one gave it to something that a crash has undone: who knows it has to read anew.
+    /// Another node issued the revision, or a crash undid its change. The client must read the current state again.
     case unknown
 }
 
-/// Which revisions this node gives, and which of them its clients may go on from.
+/// The sequence of revisions that this node issues, and which of them clients may resume from.
 ///
-/// Revisions are etcd's numbers. They grow, over restarts too, and stay below 2^53, so that clients which read JSON
-/// numbers as floating point lose nothing. There is one for each batch that changes something.
+/// Revisions follow etcd: each batch that changes something gets one. They increase, even across restarts, and stay
+/// below 2^53 so that clients that parse JSON numbers as floating point lose no precision.
 ///
-/// A node alone gives one after the other, as etcd does. It begins with the milliseconds since 2020, so that a node
-/// that keeps nothing gives greater ones after a restart, as long as it does not average 1,000 changes a second.
+/// A standalone node issues consecutive revisions, as etcd does. It starts at the number of milliseconds since 2020, so
+/// revisions increase across restarts even without persistence, provided that the node averages fewer than 1,000
+/// changes a second.
 ///
-/// The nodes of a gossip cluster have one row in common (`CommonRevisions`): each takes the numbers that bear its mark,
-/// by the clock. So a later change has a greater number wherever it is made, and each number says whose it is. A client
-/// that comes from another node with a number of that one is refused, and the refusal names a greater number: clients
-/// that go on from the greatest one they know then go on here. For that the row *leaps* where it has to: it takes a
-/// number at which nothing happens.
+/// The nodes of a gossip cluster share one number space (`CommonRevisions`). Each node picks clock-based numbers that
+/// contain its *mark*, an 8-bit node tag. A later change thus has a higher revision on any node, and each revision
+/// identifies its node. A request with another node's revision is rejected with an error that names a higher revision,
+/// so a client that resumes from the highest revision it has seen can continue here. If necessary, the sequence *leaps*
+/// for this: it skips to a revision at which nothing changed.
 ///
-/// The row leaps as well after an end without a goodbye, for clients may have been told of changes that were not kept.
-/// It is made of *stretches*. Within one nothing is missing; what lies between the end of one and the beginning of the
-/// next was lost, or was another node's.
+/// The sequence also leaps after an unclean shutdown, because clients may have seen changes that were not persisted. It
+/// therefore consists of *stretches*. No change is missing within a stretch; revisions between two stretches were lost
+/// or belong to another node.
 struct RevisionRow: Sendable {
-    /// Oldest first; none in a mirror, whose revisions are an external store's, and in a store that nobody has begun.
+    /// The stretches, oldest first. Empty in a mirror, whose revisions come from the external store, and before
+    /// revisions have been started.
     private(set) var stretches: [RevisionStretch] = []
-    /// The wall clock of a cluster's row; nil for a node alone.
+    /// The wall clock that cluster revisions follow, or nil on a standalone node.
     private var unixMilliseconds: (@Sendable () -> Int64)?
-    /// Stretches that are remembered: a client that was away for more restarts reads anew.
+    /// The number of stretches retained. A client that has missed more restarts than this must read the current state
+    /// again.
     private static let stretchesMax = 64
     /// How many of the newest stretches were started for clients, and the limit on that number.
     private var clientStretches = 0
     private static let clientStretchesMax = 4
 
-    /// Whether the numbers are those of a cluster.
+    /// Whether this node issues clock-based cluster revisions.
     var followsClock: Bool { unixMilliseconds != nil }
 
-    /// The revision of the next batch.
+    /// Returns the revision for the next batch.
     func next(after revision: Int64) -> Int64 {
         guard let unixMilliseconds, let mark = stretches.last?.mark, mark != 0 else {
-            // An external store may have said the greatest number there is; it is given again then.
+            // An external store may have reported the maximum revision. Reuse it instead of overflowing.
             return revision == .max ? .max : revision + 1
         }
         return CommonRevisions.next(after: revision, mark: mark, unixMilliseconds: unixMilliseconds())
     }
 
-    /// What a number means when `current` is the store's revision.
+    /// Classifies a client's revision, given the store's `current` revision.
     func meaning(of number: Int64, current: Int64) -> RevisionMeaning {
         guard let last = stretches.last else { return number < 0 ? .unknown : number <= current ? .known : .future }
         guard number <= current else {
             let isOurs =
                 last.mark == 0
-                // Numbers of a cluster that this node was in, or of the releases that marked theirs, are far away.
+                // Revisions from a cluster that this node was in, or from older releases that marked theirs, differ in
+                // the high bits.
                 ? number >> CommonRevisions.markedBits == current >> CommonRevisions.markedBits
                 : number == current + 1 && CommonRevisions.mark(of: number) == last.mark
             return isOurs ? .future : .unknown
@@ -65,29 +70,31 @@ struct RevisionRow: Sendable {
         return .known
     }
 
-    /// Whether who wants to be told what happened from `number` on misses nothing that this node can know of. Who has
-    /// been told everything before it may name the number behind a stretch.
+    /// Returns whether a watch starting at `number` would miss nothing that this node can know of. The revision just
+    /// after the end of a stretch is allowed, because such a client has seen everything before it.
     func canFollow(from number: Int64, current: Int64) -> Bool {
         if meaning(of: number, current: current) != .unknown { return true }
         return number > .min && number <= current && meaning(of: number - 1, current: current) == .known
     }
 
-    /// Goes on from `revision` with the numbers of a mark, or with all of them for 0; gives where.
+    /// Continues the sequence from `revision` with the given mark (0 for a standalone node), and returns the new
+    /// current revision.
     mutating func goOn(
         from revision: Int64, mark: UInt8, unixMilliseconds: @escaping @Sendable () -> Int64
     ) -> Int64 {
         self.unixMilliseconds = mark == 0 ? nil : unixMilliseconds
         guard let last = stretches.last else { return begin(after: revision, last: revision, mark: mark) }
         if mark == 0, last.mark == 0 { return revision }
-        // Other nodes have given numbers while this one was away, perhaps with this very mark. By the clock the new
-        // ones are above theirs.
+        // Other nodes issued revisions while this one was down, possibly with the same mark. Starting from the clock
+        // puts the new revisions above theirs.
         let known = CommonRevisions.byClock(like: revision, unixMilliseconds: unixMilliseconds())
         return begin(after: max(revision, known &- 1), last: revision, mark: mark)
     }
 
-    /// Takes a number above others without anything happening, and begins a stretch there; gives it.
+    /// Skips to a revision above `number` without making a change, starts a new stretch there, and returns that
+    /// revision.
     ///
-    /// - Parameter last: the last revision that was given and not lost.
+    /// - Parameter last: The last revision that was issued and not lost.
     mutating func leap(above number: Int64, last: Int64) -> Int64 {
         begin(after: max(number, last), last: last, mark: stretches.last?.mark ?? 0)
     }
@@ -119,7 +126,7 @@ struct RevisionRow: Sendable {
         return first
     }
 
-    /// Takes over the row of an earlier process, to go on with its mark until there is another.
+    /// Restores the stretches persisted before a restart. Their last mark stays in use until a new one is set.
     mutating func restore(_ stretches: [RevisionStretch], unixMilliseconds: @escaping @Sendable () -> Int64) {
         self.stretches = stretches
         clientStretches = 0
@@ -127,13 +134,13 @@ struct RevisionRow: Sendable {
     }
 }
 
-/// A part of a node's row of revisions within which nothing is missing.
+/// A run of one node's revisions within which no change is missing.
 package struct RevisionStretch: Hashable, Sendable {
-    /// Its first revision, at which nothing happened.
+    /// The first revision, at which nothing changed.
     package var first: Int64
-    /// Its last one; nil as long as it goes on.
+    /// The last revision, or nil while this is the current stretch.
     package var last: Int64?
-    /// That of all its numbers, in the row of a cluster; 0 for a node alone, which has all numbers.
+    /// The node tag contained in all of the stretch's revisions, or 0 for a standalone node, which uses every number.
     package var mark: UInt8
 
     package init(first: Int64, last: Int64?, mark: UInt8) {
@@ -143,20 +150,17 @@ package struct RevisionStretch: Hashable, Sendable {
     }
 }
 
-/// The numbers that the nodes of a gossip cluster share.
+/// The layout of the revision numbers that the nodes of a gossip cluster share.
 ///
-/// | bits | what |
-/// |---|---|
-/// | 45 to 52 | ones: every number is above those of the release that had a node's mark here |
-/// | 14 to 44 | seconds since 2020: enough until 2088 |
-/// | 6 to 13 | the node's mark |
-/// | 0 to 5 | changes of that node in that second |
+/// - Bits 45 to 52 are all ones, so that every revision is above those of the older release that stored the mark there.
+/// - Bits 14 to 44 are the seconds since 2020, which lasts until 2088.
+/// - Bits 6 to 13 are the node's mark.
+/// - Bits 0 to 5 count that node's changes within the second.
 ///
-/// A node with more changes in a second than have room takes the numbers of the seconds to come. With 1,000 a second,
-/// year after year, it would be at the end of the room after four years, with 100 after forty; from there on it goes on
-/// one by one.
+/// A node that makes more changes in a second than fit borrows revisions from future seconds. A sustained 1,000 changes
+/// a second exhaust the space in four years, and 100 in forty; after that, revisions increase by one.
 enum CommonRevisions {
-    /// Bits below the part that is the same in all of them.
+    /// The number of bits below the constant prefix.
     static let markedBits: Int64 = 45
     private static let secondBits: Int64 = 14
     private static let countBits: Int64 = 6
@@ -169,32 +173,33 @@ enum CommonRevisions {
         min(max(0, unixMilliseconds &- epoch) / 1000, secondsMax)
     }
 
-    /// The first number of a mark in a second.
+    /// Returns the first revision with the given mark in the given second.
     private static func start(of second: Int64, _ mark: UInt8) -> Int64 {
         base | second << secondBits | Int64(mark) << countBits
     }
 
-    /// The mark in a number; 0 for a number of another form.
+    /// Returns the mark in a cluster revision, or 0 for any other number.
     static func mark(of number: Int64) -> UInt8 {
         number >= base ? UInt8(truncatingIfNeeded: number >> countBits) : 0
     }
 
-    /// The least number of a mark that is greater than `revision` and not of a time before now.
+    /// Returns the smallest revision with `mark` that is greater than `revision` and not earlier than the current
+    /// second.
     static func next(after revision: Int64, mark: UInt8, unixMilliseconds: Int64) -> Int64 {
         let known = revision < base ? 0 : (revision - base) >> secondBits
         let second = max(seconds(at: unixMilliseconds), known)
         let first = start(of: second, mark)
         if revision < first { return first }
-        // The last number of a second stays free: clients that were told the one before it ask for what comes next by
-        // it, and it must bear this node's mark.
+        // Leave the last number of each second unused. A client that has seen the previous one watches from this
+        // number, so it must carry this node's mark.
         let count = revision & (1 << countBits - 1)
         if revision >> countBits == first >> countBits, count < 1 << countBits - 2 { return revision + 1 }
         guard second < secondsMax else { return revision == .max ? .max : revision + 1 }
         return start(of: second + 1, mark)
     }
 
-    /// The greatest number of others that is believed: one that is further ahead of the clock than half of the room
-    /// that is left is none of the cluster's, and to leap above it would use the room up.
+    /// Returns the highest foreign revision that is plausible: halfway between the clock and the end of the number
+    /// space. A higher one cannot come from this cluster, and leaping above it would exhaust the space.
     static func greatestBelieved(unixMilliseconds: Int64) -> Int64 {
         let second = seconds(at: unixMilliseconds)
         return start(of: second + (secondsMax - second) / 2, .max)
@@ -206,11 +211,11 @@ enum CommonRevisions {
         start(of: min(seconds(at: unixMilliseconds) + 3_600, secondsMax), .max)
     }
 
-    /// A number of the same form as `revision`, a cluster's or that of a node alone, that follows from the clock: above
-    /// those that others have given by now.
+    /// Returns a clock-based revision in the same format as `revision` (cluster or standalone) that is above those that
+    /// other nodes have issued so far.
     static func byClock(like revision: Int64, unixMilliseconds: Int64) -> Int64 {
         if revision >= base { return start(of: min(seconds(at: unixMilliseconds) + 1, secondsMax), 0) }
-        // A clock that is far off must not use up the numbers.
+        // A badly wrong clock must not exhaust the number space.
         return min(max(unixMilliseconds &- epoch, 1), 1 << (markedBits - 1))
     }
 }

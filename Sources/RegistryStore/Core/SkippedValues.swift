@@ -1,8 +1,8 @@
-/// A key whose value the DNS and the HTTP dialects cannot use although it lies where they look.
+/// A key in the service key space whose value neither the DNS server nor the HTTP APIs can use.
 package struct SkippedValue: Hashable, Sendable {
     package let namespace: Namespace
     package let key: [UInt8]
-    /// What is wrong with the value, for people.
+    /// A human-readable description of the problem.
     package let reason: String
 
     package init(namespace: Namespace, key: [UInt8], reason: String) {
@@ -12,11 +12,11 @@ package struct SkippedValue: Hashable, Sendable {
     }
 }
 
-/// The values that are skipped at present, up to a bound for each tenant and one for all, and how many there have been.
+/// Tracks the values that are currently skipped, up to a per-tenant and an overall limit.
 struct SkippedValues {
     private var reasons: [Namespace: [[UInt8]: String]] = [:]
     private(set) var count = 0
-    /// Values skipped since the start.
+    /// The number of values skipped since startup.
     private(set) var total = 0
     private let countMax: Int
     private let tenantMax: Int
@@ -28,9 +28,9 @@ struct SkippedValues {
 
     var isEmpty: Bool { reasons.isEmpty }
 
-    /// Kept ones in the order of namespace and key.
+    /// Returns the tracked values, sorted by namespace and key.
     ///
-    /// - Parameter namespace: nil for all.
+    /// - Parameter namespace: The namespace to filter by, or nil for all.
     func all(of namespace: Namespace? = nil) -> [SkippedValue] {
         (namespace.map { [$0] } ?? reasons.keys.sorted()).flatMap { namespace in
             (reasons[namespace] ?? [:]).sorted { ByteOrder.compare($0.key, $1.key) < 0 }
@@ -38,7 +38,7 @@ struct SkippedValues {
         }
     }
 
-    /// How many there are of each namespace that has any, at most `limit` namespaces in their order.
+    /// Returns the number of skipped values for the first `limit` namespaces that have any, in namespace order.
     func counts(limit: Int) -> [(namespace: Namespace, count: Int)] {
         reasons.keys.sorted().prefix(limit).map { ($0, reasons[$0]?.count ?? 0) }
     }

@@ -1,10 +1,10 @@
 extension StoreCore {
-    /// Applies a batch of wishes as a whole, or none of it. O(log n) per intent and per key deleted.
+    /// Applies a batch of intents atomically. O(log n) per intent and per deleted key.
     mutating func apply(_ intents: [Intent], now: Moment) throws(RegistryError) -> Outcome {
         var batch = beginBatch()
         do throws(RegistryError) {
             try Validation.bound("intents", intents.count, limits.maxIntentsPerBatch)
-            // Looked at where they lie, as changes are: each copy counts the references of all that is in it.
+            // Use a span, because copying an intent would retain every reference in it.
             let intents = intents.span
             for index in intents.indices { try perform(intents[index], at: index, &batch, now: now) }
             if fence != nil, batch.changes.contains(where: \.contentChanged) { try checkFence() }
@@ -70,7 +70,8 @@ extension StoreCore {
         remove(entry, version: version, in: space(entry.namespace), &batch)
     }
 
-    /// Restarts the lease of an entry. One that another node counts is adopted, which is a write.
+    /// Renews an entry's lease. If another node owns it and the heartbeat cannot be forwarded, this node takes
+    /// ownership, which is a write.
     private mutating func renew(_ entry: Entry, _ batch: inout Batch, now: Moment) throws(RegistryError) {
         guard entry.lease != nil else { return }
         let slot = entry.deadlineSlot
@@ -86,8 +87,8 @@ extension StoreCore {
         }
     }
 
-    /// Makes this node the home of a lease: it counts from a heartbeat `age` milliseconds ago, and each entry of the
-    /// lease is written anew, with a version over `hlc`.
+    /// Takes ownership of a lease. Restarts it as of `age` milliseconds ago and rewrites each of its entries with a
+    /// version later than `hlc`.
     mutating func adopt(_ slot: UInt32, age: Int64 = 0, over hlc: UInt64 = 0, _ batch: inout Batch, now: Moment) {
         leases.setHome(slot, 0)
         leases.start(slot, length: leases.length(slot), suspended: false, age: age, now: now)
@@ -97,8 +98,8 @@ extension StoreCore {
         }
     }
 
-    /// Writes an entry again as it is, with the least version that wins: nobody asked for this, so it must not win over
-    /// what somebody asks for elsewhere.
+    /// Rewrites an entry unchanged with the smallest version that wins. No client requested this write, so it must not
+    /// beat a client's write on another node.
     mutating func rewrite(_ entry: Entry, over hlc: UInt64, _ batch: inout Batch) {
         rewrite(entry, as: clock.least(.write, over: max(hlc, entry.version.hlc)), &batch)
     }
@@ -152,7 +153,7 @@ extension StoreCore {
             version = previous.version
         } else {
             var known = known(previous, namespace, key, batch)
-            // Who registers an id gets it, also from those that are ahead of this clock.
+            // A registration must win its ID even against claimants whose timestamps are ahead of this clock.
             if case .registration(let registration)? = value, let id = registration.claimedID,
                 let other = index.firstWaiting(for: id)
             {
@@ -188,7 +189,7 @@ extension StoreCore {
                 isRenewal: value == nil && request.isOfOneEntry && previous?.lease == lease.id))
     }
 
-    /// Whether an equal put leaves the entry's version alone. A put without a value only renews the lease.
+    /// Returns whether an equal put leaves the entry's version unchanged. A put without a value only renews the lease.
     private mutating func keepsVersion(_ entry: Entry, isRenewal: Bool, _ batch: inout Batch, now: Moment) -> Bool {
         guard !isRenewal else { return true }
         let order = order(ofEqualWriteOver: entry, now: now)
@@ -198,7 +199,7 @@ extension StoreCore {
         return order != .newVersion
     }
 
-    /// The hybrid time that a write of this key must be newer than.
+    /// Returns the hybrid timestamp that a write to this key must exceed.
     private func known(_ previous: Entry?, _ namespace: Namespace, _ key: [UInt8], _ batch: Batch) -> UInt64? {
         if let previous { return previous.version.hlc }
         let buried = tombstones.find(namespace, key)?.version.hlc
@@ -240,7 +241,8 @@ extension StoreCore {
         }
     }
 
-    /// A put that repeats what is there is a heartbeat, which the lease's home is told of.
+    /// Treats a put that repeats the existing entry as a heartbeat and forwards it to the lease's owner. Returns nil if
+    /// that is not possible.
     private func forwardedOwn(
         _ length: Int64, of previous: Entry?, _ batch: inout Batch
     ) -> (id: LeaseID?, slot: UInt32, isSame: Bool)? {
@@ -272,7 +274,7 @@ extension StoreCore {
         return (leases.id(slot), slot, false)
     }
 
-    /// Ends the lease that an entry has for itself, once the batch is done.
+    /// Schedules the entry's single-entry lease to be released when the batch commits.
     private mutating func leave(_ previous: Entry?, _ batch: inout Batch) {
         guard let previous, previous.lease != nil, !leases.isShared(previous.deadlineSlot) else { return }
         batch.ended.append(previous.deadlineSlot)

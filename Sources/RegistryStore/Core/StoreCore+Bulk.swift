@@ -1,12 +1,12 @@
 import Basics
 
-/// Many new entries at once: those that come from a disk or from other nodes.
+/// Bulk insertion of new entries loaded from disk or received from other nodes.
 extension StoreCore {
-    /// Entries from which on two processors put them in sooner than one.
+    /// The number of entries from which building the indexes on a second thread is faster.
     private static let longCount = 10_000
 
-    /// Puts in entries of one namespace, given in the order of their keys, which are new. Each has the identity that is
-    /// its due as long as no other entry has its id. Per entry this costs a fraction of `replace`.
+    /// Inserts new entries of one namespace, sorted by key, at a fraction of the per-entry cost of `replace`. Each
+    /// entry must have the identity that it would get if its ID were uncontested.
     mutating func add(all entries: [Entry], to index: NamespaceIndex, _ batch: inout Batch) {
         guard !entries.isEmpty else { return }
         let ahead = Ahead(isLong: entries.count >= Self.longCount) { [addition = index.addition] in
@@ -16,7 +16,7 @@ extension StoreCore {
         }
         let start = batch.changes.count
         batch.changes.reserveCapacity(start + entries.count)
-        // As if no other entry had any of the ids; most often that is so.
+        // Assume that no ID is contested, which is the common case. Conflicts are fixed up below.
         let new = entries.span
         for place in new.indices {
             leases.attach(new[place])
@@ -40,7 +40,7 @@ extension StoreCore {
         for entry in addition.contested { add(entry, to: index, &batch) }
     }
 
-    /// Puts in an entry whose id follows from those that are there.
+    /// Inserts one entry, resolving its ID against the existing entries.
     mutating func add(_ entry: Entry, to index: NamespaceIndex, _ batch: inout Batch) {
         let identity = identity(
             of: entry.content, key: entry.key, version: entry.version, modRevision: entry.modRevision, over: nil,
@@ -52,7 +52,7 @@ extension StoreCore {
 }
 
 extension Change {
-    /// Of a key that was absent.
+    /// Creates the change for a newly created key.
     init(added entry: Entry) {
         self.init(kind: .write, previous: nil, current: entry, contentChanged: true, version: entry.version)
     }

@@ -1,25 +1,25 @@
 extension StoreCore {
-    /// What a put makes of its value, before anything is changed.
+    /// The interpreted value of a put, computed before the store is modified.
     struct Draft {
         var content: Content
         var storedValue: [UInt8]?
-        /// Value and meaning are those of the entry before.
+        /// Whether the value and its interpretation equal those of the previous entry.
         var isSame = false
-        /// Why the DNS and the HTTP dialects cannot use a value that lies where they look.
+        /// Why the DNS server and the HTTP APIs cannot use this value, although its key is a service key.
         var skipReason: String?
-        /// The entry that has to go because its id is registered at another key now.
+        /// An entry to delete because its ID is now being registered under another key.
         var displaced: Entry?
-        /// Nobody else has the id that it names, once that entry is gone.
+        /// Whether the value's ID is known to be free once `displaced` is deleted.
         var isIDFree = false
     }
 
-    /// The value bytes of an entry: as an etcd door put them, or rendered.
+    /// Returns an entry's value: the bytes written through an etcd API, or else the encoded registration.
     static func value(of entry: Entry) -> [UInt8] {
         if let stored = entry.storedValue { return stored }
         return entry.registration.map { SkyDNSMessage.encode($0) } ?? []
     }
 
-    /// Checks a value and finds out what it means under this key.
+    /// Validates a value and interprets it for the given key.
     func draft(
         _ value: PutValue, key: [UInt8], over previous: Entry?, in index: NamespaceIndex
     ) throws(RegistryError) -> Draft {
@@ -32,7 +32,7 @@ extension StoreCore {
             try Validation.check(registration, limits: limits)
             var registration = registration
             registration.host = registration.host.canonical
-            // One that has lost its id takes it back.
+            // An entry that has lost its ID is not treated as unchanged, so that this put reclaims the ID.
             if let previous, previous.storedValue == nil, previous.derivedIdentity == nil,
                 previous.registration?.hasSameBytes(as: registration) == true
             {
@@ -49,8 +49,8 @@ extension StoreCore {
         Draft(content: entry.content, storedValue: entry.storedValue, isSame: true)
     }
 
-    /// The entry of another key that a registration of this id replaces. An id that was derived from an etcd key is not
-    /// given up: it would delete what another client wrote.
+    /// Returns the entry under another key that a registration with this ID replaces. Throws if the ID was derived from
+    /// an etcd key, because replacing that entry would delete another client's data.
     private func holder(ofID id: String, besides key: [UInt8], in index: NamespaceIndex) throws(RegistryError) -> Entry?
     {
         guard let holder = index.find(id: id), holder.key != key else { return nil }
@@ -60,7 +60,7 @@ extension StoreCore {
         return holder
     }
 
-    /// What bytes mean under a key. Never fails: what is no service is opaque.
+    /// Interprets raw bytes for a key. Never fails: anything that is not a service becomes an opaque value.
     func draft(_ bytes: [UInt8], key: [UInt8], in namespace: Namespace) -> Draft {
         longValues.draft(of: bytes, key: key, in: namespace) ?? reader.draft(bytes, key: key, in: namespace)
     }
@@ -69,10 +69,10 @@ extension StoreCore {
 }
 
 extension StoreCore.Draft {
-    /// Lets a new registration share what its neighbour in the index says as well: a thousand instances of a service
-    /// then hold one copy of its name, the tags, the status.
+    /// Shares equal attributes with a neighbouring entry, so that all instances of a service hold one copy of its name,
+    /// tags and status.
     ///
-    /// - Parameter neighbour: an entry that may be of the same service.
+    /// - Parameter neighbour: An entry that may belong to the same service.
     mutating func shareTexts(in index: NamespaceIndex, beside neighbour: Entry? = nil) {
         guard case .service(let registration) = content, let instance = registration.instance else { return }
         let near = neighbour?.instance
@@ -90,21 +90,21 @@ extension StoreCore.Draft {
 }
 
 extension InstanceAttributes {
-    /// Equality by bytes; `==` takes canonically equivalent Unicode as equal.
+    /// Compares byte by byte. `==` would treat canonically equivalent Unicode as equal.
     func hasSameBytes(as other: InstanceAttributes) -> Bool {
         record === other.record
             || (record.common.hasSameBytes(as: other.record.common) && ByteOrder.same(id, other.id)
                 && ByteOrder.same(endpoint, other.endpoint) && metadata == other.metadata && extra == other.extra)
     }
 
-    /// Whether service, id and tags are the same by bytes.
+    /// Returns whether the service, ID and tags are bytewise equal.
     package func hasSameNames(as other: InstanceAttributes) -> Bool {
         ByteOrder.same(id, other.id) && ByteOrder.same(service, other.service) && tags.hasSameBytes(as: other.tags)
     }
 }
 
 extension Registration {
-    /// Equality by bytes; `==` takes canonically equivalent Unicode as equal.
+    /// Compares byte by byte. `==` would treat canonically equivalent Unicode as equal.
     package func hasSameBytes(as other: Registration?) -> Bool {
         guard let other else { return false }
         let instancesAgree: Bool

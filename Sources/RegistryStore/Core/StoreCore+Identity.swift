@@ -1,22 +1,25 @@
-/// Under which id the HTTP dialects show an entry. It follows from the entries that are there, whatever the order in
-/// which they came, so that all nodes agree, and a node with itself after a restart.
+/// Assigns the instance ID under which the HTTP APIs list an entry.
 ///
-/// The id that a value names is a *claim*. Of the entries that claim an id the one that was written last has it: the
-/// greatest version, in a mirror the greatest mod revision. What has no claim, or lost it, is shown by its key: by
-/// `KeyID.short` unless somebody claims that, else by `KeyID.long`, which nobody can claim. Two keys with one short
-/// form are told apart as two claims are. An id that becomes free goes to the next one in that order.
+/// The ID depends only on the current entries, not on their arrival order, so it is the same on all nodes and after a
+/// restart.
+///
+/// An ID given in a value is a *claim*. If several entries claim an ID, the most recently written one gets it: the
+/// greatest version, or in a mirror the greatest mod revision. An entry without a claim, or one that lost its claim,
+/// gets an ID derived from its key: `KeyID.short` unless another entry claims that, otherwise `KeyID.long`, which
+/// cannot be claimed. Collisions between short IDs are resolved like competing claims. A freed ID goes to the next
+/// entry in the same order.
 extension StoreCore {
-    /// How an entry will be shown.
+    /// The identity resolved for an entry that is about to be written.
     struct DueIdentity {
-        /// Nil when it is the one that its value names, or when it has none.
+        /// The derived identity. Nil if the entry uses the identity in its value, or is not an instance.
         var identity: InstanceIdentity?
-        /// Whether it is known that no other entry has its id.
+        /// Whether the ID is known not to be in use by another entry.
         var isFree = false
     }
 
-    /// The identity that an entry will have; nil when it is the one that its value names, or when it has none.
+    /// Returns the derived identity for an entry, or nil if it uses the identity in its value or is not an instance.
     ///
-    /// - Parameter previous: the key's entry before, whose identity is taken over where the key alone makes it.
+    /// - Parameter previous: The key's previous entry. Its identity is reused if it depends only on the key.
     func identity(
         of content: Content, key: [UInt8], version: Version, modRevision: Int64, over previous: Entry?,
         in index: NamespaceIndex
@@ -25,9 +28,9 @@ extension StoreCore {
             .identity
     }
 
-    /// The same, and what was found out on the way.
+    /// Like `identity`, but also reports whether the ID is known to be free.
     ///
-    /// - Parameter neighbour: an entry whose key is near this one.
+    /// - Parameter neighbour: An entry with a nearby key.
     func dueIdentity(
         of content: Content, key: [UInt8], version: Version, modRevision: Int64, over previous: Entry?,
         beside neighbour: Entry? = nil, in index: NamespaceIndex
@@ -35,7 +38,7 @@ extension StoreCore {
         guard case .service(let registration) = content else { return DueIdentity() }
         if let previous, let kept = Self.keptIdentity(of: registration, over: previous) { return kept }
         let claim = registration.claimedID
-        // Nobody else has most ids.
+        // Fast path: most IDs are uncontested.
         if let claim, index.find(id: claim).map({ $0.key == key }) ?? true { return DueIdentity(isFree: true) }
         func mayTake(_ id: String, isClaim: Bool) -> Bool {
             index.mayTake(
@@ -54,7 +57,7 @@ extension StoreCore {
             identity: InstanceIdentity(service: instance.service, id: id, tags: instance.tags), isFree: isFree)
     }
 
-    /// How an entry is shown that has the id already which is its first choice.
+    /// Returns the previous entry's identity if it already has its preferred ID, and otherwise nil.
     private static func keptIdentity(of registration: Registration, over previous: Entry) -> DueIdentity? {
         guard let instance = registration.instance else {
             return previous.identityOfKeyAlone.map { DueIdentity(identity: $0, isFree: true) }
@@ -65,7 +68,8 @@ extension StoreCore {
         return DueIdentity(isFree: true)
     }
 
-    /// Service and tags that a key says. They are mostly those of its neighbour, which are then there once for both.
+    /// Returns the service and tags derived from a key. They usually equal the neighbour's, in which case the strings
+    /// are shared.
     private func names(
         ofKey key: [UInt8], beside neighbour: Entry?, in index: NamespaceIndex
     ) -> (service: String, tags: [String])? {
@@ -77,8 +81,8 @@ extension StoreCore {
         return layout.identity(ofKey: key, in: index.namespace).map { ($0.service, $0.tags) }
     }
 
-    /// Whether a key says the same service and tags as another one, of which these are known: all parts of their paths
-    /// but the last are the same, and the service is one of them.
+    /// Returns whether `key` yields the same service and tags as `other`: the paths differ only in their last segment,
+    /// and that segment is not the service.
     private static func differOnlyInLastPart(
         _ key: [UInt8], _ other: [UInt8], service: String, tags: [String]
     ) -> Bool {
@@ -88,31 +92,32 @@ extension StoreCore {
         else { return false }
         let (last, otherLast) = (key[start...], other[start...])
         guard !last.contains(0), !otherLast.contains(slash) else { return false }
-        // A path of one part is service and id alike. Where the part is not its own text, that is not seen at once.
+        // In a single-segment path, the segment is both service and ID. An escaped or non-ASCII segment cannot be
+        // compared with the service directly, so assume that it may match.
         return !tags.isEmpty
             || otherLast.allSatisfy { $0 < 0x80 && $0 != UInt8(ascii: "%") } && !otherLast.elementsEqual(service.utf8)
     }
 
-    /// Puts `current` in the place of `previous` within a batch, after another entry that has its id has given it up.
-    /// Either may be nil.
+    /// Replaces `previous` with `current` within a batch; either may be nil. If another entry holds the ID of
+    /// `current`, that entry is given a different ID first.
     ///
     /// - Parameters:
-    ///   - neighbour: as `NamespaceIndex.replace` takes it.
-    ///   - isFree: whether it is known that no other entry has the id of `current`.
+    ///   - neighbour: Passed on to `NamespaceIndex.replace`.
+    ///   - isFree: Whether the ID of `current` is known not to be in use by another entry.
     mutating func replace(
         _ previous: Entry?, by current: Entry?, beside neighbour: Entry? = nil, isFree: Bool = false,
         in index: NamespaceIndex, _ batch: inout Batch
     ) {
         if !isFree, let current, let id = current.indexedID, let holder = index.find(id: id), holder.key != current.key
         {
-            // At most as often as there are kinds of ids: who gives one up gets one of the next kind.
+            // The recursion is bounded: a displaced entry always moves to the next kind of ID (claim, short, long).
             reshow(holder, without: id, in: index, &batch)
         }
         swap(previous, for: current, beside: neighbour, in: index)
         if let previous { noteLeft(by: previous, for: current, in: index, &batch) }
     }
 
-    /// Gives ids that became free within a batch to those whose turn it is.
+    /// Gives each ID that the batch freed to the next entry waiting for it.
     mutating func settleIDs(_ batch: inout Batch) {
         while let (namespace, id) = batch.freed.popLast() {
             guard let index = namespaces[namespace], let next = index.firstWaiting(for: id) else { continue }
@@ -123,9 +128,9 @@ extension StoreCore {
         }
     }
 
-    /// Shows an entry under the id that is its due now. Everything else stays, its version included.
+    /// Reassigns an entry's ID. Everything else is unchanged, including its version.
     ///
-    /// - Parameter lost: an id that it has and that another one takes.
+    /// - Parameter lost: The entry's current ID, if another entry is taking it.
     private mutating func reshow(
         _ entry: Entry, without lost: String?, in index: NamespaceIndex, _ batch: inout Batch
     ) {
@@ -145,42 +150,42 @@ extension StoreCore {
                 isRenewal: true))
     }
 
-    /// The identity of an entry that loses an id.
+    /// Returns the fallback identity for an entry that loses an ID.
     private func identity(of entry: Entry, after lost: String, in index: NamespaceIndex) -> InstanceIdentity? {
         guard let identity = entry.identity else { return nil }
         var id = KeyID.long(entry.key)
         if entry.claims(lost) {
             let short = KeyID.short(entry.key)
             let order = index.claimOrder(key: entry.key, version: entry.version, modRevision: entry.modRevision)
-            // A claim to its own short form that is lost is lost for good.
+            // If the lost claim was the entry's own short ID, it cannot fall back to that ID.
             if !ByteOrder.same(short, lost), index.mayTake(short, isClaim: false, order, key: entry.key) { id = short }
         }
         return InstanceIdentity(service: identity.service, id: id, tags: identity.tags)
     }
 }
 
-/// Ids made of keys.
+/// Instance IDs derived from keys.
 enum KeyID {
     private static let shortDigits = 16
     private static let longPrefix = "key:"
     private static let longDigits = 64
 
-    /// The first digits of the key's SHA-256.
+    /// Returns the first 16 hex digits of the key's SHA-256.
     static func short(_ key: [UInt8]) -> String { SHA256.hex(key, digits: shortDigits) }
 
-    /// All digits, marked so that nobody can have registered it.
+    /// Returns the key's full SHA-256, with a prefix that makes it impossible to register.
     static func long(_ key: [UInt8]) -> String { longPrefix + SHA256.hex(key, digits: longDigits) }
 
     static func isShort(_ id: String) -> Bool { id.utf8.count == shortDigits }
 
-    /// Whether an id has the form of the long ones, which is no claim.
+    /// Returns whether an ID has the long format. Such an ID cannot be claimed.
     static func isLong(_ id: String) -> Bool {
         id.utf8.count == longPrefix.utf8.count + longDigits && id.utf8.starts(with: longPrefix.utf8)
     }
 }
 
 extension Registration {
-    /// The id that it names.
+    /// The instance ID that the registration claims, if any.
     var claimedID: String? {
         guard let id = instance?.id, !id.isEmpty, !KeyID.isLong(id) else { return nil }
         return id
@@ -188,16 +193,16 @@ extension Registration {
 }
 
 extension Entry {
-    /// The id that its value names.
+    /// The instance ID that the entry's value claims, if any.
     var claimedID: String? {
         guard let id = instance?.id, !id.isEmpty, !KeyID.isLong(id) else { return nil }
         return id
     }
 
-    /// Whether its value names this id.
+    /// Returns whether the entry's value claims `id`.
     func claims(_ id: String) -> Bool { claimedID.map { ByteOrder.same($0, id) } ?? false }
 
-    /// The ids that it would be shown under if others did not have them.
+    /// The IDs that the entry would prefer but that other entries hold.
     var missedIDs: [(id: String, isClaim: Bool)] {
         guard let shown = derivedIdentity?.id else { return [] }
         var missed: [(id: String, isClaim: Bool)] = []
@@ -206,7 +211,7 @@ extension Entry {
         return missed
     }
 
-    /// The identity when nothing but the key made it and it is the first choice.
+    /// The identity, if it is derived solely from the key and uses the preferred short ID.
     fileprivate var identityOfKeyAlone: InstanceIdentity? {
         guard isService, instance == nil, let derivedIdentity, KeyID.isShort(derivedIdentity.id) else { return nil }
         return derivedIdentity

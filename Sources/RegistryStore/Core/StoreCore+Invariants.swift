@@ -1,5 +1,6 @@
 extension StoreCore {
-    /// What is wrong with the store, nil when nothing is. O(n log n); for tests and the simulator.
+    /// Returns a description of the first violated invariant, or nil if there is none. O(n log n). For tests and the
+    /// simulator.
     func checkInvariants() -> String? {
         var sums = (entries: 0, bytes: 0, instances: 0, services: 0, owned: 0)
         for (name, index) in namespaces {
@@ -35,7 +36,7 @@ extension StoreCore {
         return owned == sums.owned ? nil : "leases own \(owned) entries, \(sums.owned) entries have leases"
     }
 
-    /// Whether the index of catalogs leads to the entries that are there, and to all of them.
+    /// Checks that the catalog index contains exactly the entries that came from sources.
     private func checkCatalogs() -> String? {
         var places = 0
         for change in snapshot().changes {
@@ -48,7 +49,7 @@ extension StoreCore {
         return places == catalogs.places ? nil : "\(catalogs.places) places instead of \(places)"
     }
 
-    /// Whether the index of dots and the hashes are what they would be if they were made now.
+    /// Checks the dot index and its hashes against ones rebuilt from scratch.
     private func checkReplica() -> String? {
         if let problem = tombstones.checkInvariants() { return problem }
         guard let replica else { return nil }
@@ -89,7 +90,7 @@ extension StoreCore {
         return index.serviceCount == services.count ? nil : "the number of services is wrong"
     }
 
-    /// Whether an entry has the first of the ids that it may have, and the names that its key or its value says.
+    /// Returns whether an entry has its best available ID, and the service and tags that its key or value specifies.
     private func isShownAsDue(_ entry: Entry, in index: NamespaceIndex) -> Bool {
         let identity = identity(
             of: entry.content, key: entry.key, version: entry.version, modRevision: entry.modRevision, over: nil,

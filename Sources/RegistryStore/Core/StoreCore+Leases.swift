@@ -1,8 +1,8 @@
 extension StoreCore {
-    /// Restarts the lease of one entry, found by the id of the HTTP dialects. Without a lease nothing happens.
+    /// Renews the lease of the instance with the given ID. Does nothing if it has no lease.
     ///
-    /// The fast path of heartbeats: finds the entry in O(log n), stores one deadline, allocates nothing, publishes
-    /// nothing. Gives an outcome only when a lease counted elsewhere was adopted.
+    /// This is the heartbeat fast path: an O(log n) lookup and one atomic store, with no allocation and no published
+    /// change. Returns an outcome only if this node took ownership of the lease.
     mutating func renew(
         _ namespace: Namespace, id: String, now: Moment
     ) throws(RegistryError) -> Outcome? {
@@ -11,7 +11,7 @@ extension StoreCore {
         return try renew(slot: entry.deadlineSlot, now: now)
     }
 
-    /// The same for a lease that is counted here; false, and nothing done, for others.
+    /// Renews an instance's lease only if this node owns it. Returns false and does nothing if another node does.
     mutating func renewOwn(_ namespace: Namespace, id: String, now: Moment) throws(RegistryError) -> Bool {
         let entry = try client(namespace, id: id)
         guard entry.lease != nil else { return true }
@@ -21,8 +21,8 @@ extension StoreCore {
         return true
     }
 
-    /// The entry that a client may send heartbeats for: those of a catalog are its source's, and who thinks that he
-    /// registered one is to register again.
+    /// Returns the entry that a client's heartbeat refers to. Entries from a source are reported as not found, so that
+    /// a client that believes it registered one registers again.
     private func client(_ namespace: Namespace, id: String) throws(RegistryError) -> Entry {
         guard let entry = namespaces[namespace]?.find(id: id), !entry.isFromCatalog else {
             throw .notFound(key: Array(id.utf8.prefix(limits.maxKeyBytes)))
@@ -47,7 +47,7 @@ extension StoreCore {
         return commit(batch, now: now)
     }
 
-    /// Makes a lease that may own many keys.
+    /// Grants a lease that can be attached to many keys.
     mutating func grant(
         _ id: LeaseID?, milliseconds: Int64, in namespace: Namespace, now: Moment
     ) throws(RegistryError) -> LeaseInfo {
@@ -67,7 +67,7 @@ extension StoreCore {
         return leases.info(slot, now: now.monotonic)
     }
 
-    /// Restarts a lease of either kind.
+    /// Renews a granted or single-entry lease by its ID.
     mutating func keepAlive(
         _ id: LeaseID, in namespace: Namespace, now: Moment
     ) throws(RegistryError) -> (info: LeaseInfo, outcome: Outcome?) {
@@ -76,7 +76,7 @@ extension StoreCore {
         return (leases.info(slot, now: now.monotonic), outcome)
     }
 
-    /// Ends a lease and deletes its keys, in key order and under one revision.
+    /// Revokes a lease and deletes its keys, in key order and in one revision.
     mutating func revoke(_ id: LeaseID, in namespace: Namespace, now: Moment) throws(RegistryError) -> Outcome {
         try checkFence()
         guard let slot = leases.slot(of: id, in: namespace) else { throw .unknownLease(id) }
@@ -87,8 +87,8 @@ extension StoreCore {
         return commit(batch, now: now)
     }
 
-    /// Leases that have run out, in the order of their deadlines, at most `limit`, and whether there are no more. Each
-    /// is looked at again after a second unless it is ended.
+    /// Returns up to `limit` expired leases that this node owns, in deadline order, and whether those are all. Each is
+    /// checked again after a second unless it is released.
     mutating func takeDue(now: Moment, limit: Int) -> (slots: [UInt32], isAll: Bool) {
         let (slots, isAll) = leases.due(now: now.monotonic, limit: limit, steps)
         for slot in slots {
@@ -101,17 +101,18 @@ extension StoreCore {
         return (slots.filter { leases.isHome($0) }, isAll)
     }
 
-    /// Forgets tombstones and origins whose time is over.
+    /// Discards tombstones and origins whose retention time has passed.
     ///
-    /// - Parameter limit: tombstones forgotten of each kind.
-    /// - Returns: whether there are no more.
+    /// - Parameter limit: The most tombstones of each kind to discard.
+    /// - Returns: Whether no expired tombstones remain.
     mutating func forgetOld(now: Moment, limit: Int) -> Bool {
         let isAll = tombstones.expire(now: now.monotonic, limit: limit, steps)
         forgetIdleOrigins(now: now)
         return isAll
     }
 
-    /// Ends a lease and its entries, each by an expiry of the very version it has. Nil when nothing hung on the lease.
+    /// Expires a lease and removes its entries, each with an expiry of its current version. Returns nil if the lease
+    /// had no entries.
     mutating func expire(_ slot: UInt32, now: Moment) -> Outcome? {
         var batch = beginBatch()
         removeEntries(of: slot, &batch) { $0.expiry(of: $1.version, now: now) }
@@ -120,16 +121,17 @@ extension StoreCore {
         return outcome.batch == nil ? nil : outcome
     }
 
-    // MARK: Leases that other nodes count
+    // MARK: Leases owned by other nodes
 
     func leases(countedBy home: String, in slots: Range<Int>, now: Int64) -> [LeaseInfo] {
         leases.slots(countedBy: home, in: slots).map { leases.info($0, now: now) }
     }
 
-    /// Ends leases in the name of their home; own ones only once they have run out.
+    /// Expires leases on behalf of their owner. Leases that this node owns are skipped unless their deadline has
+    /// passed.
     ///
-    /// - Parameter keysMax: keys after which it stops.
-    /// - Returns: what happened, and how many leases were looked at.
+    /// - Parameter keysMax: Processing stops once this many keys have been removed.
+    /// - Returns: The outcomes, and the number of leases examined.
     mutating func expire(
         _ ids: ArraySlice<LeaseID>, countedBy home: String, keysMax: Int, now: Moment
     ) -> (outcomes: [Outcome], count: Int) {
@@ -147,7 +149,7 @@ extension StoreCore {
         return (outcomes, count)
     }
 
-    /// The slot of a lease that runs and that a node counts.
+    /// Returns the slot of a lease if it is running and the named node owns it.
     private func slot(of id: LeaseID, countedBy home: String) -> UInt32? {
         guard let slot = leases.slot(of: id), !leases.isSuspended(slot), !leases.isMirrored(slot),
             ByteOrder.same(leases.homeName(slot), home)
@@ -172,13 +174,14 @@ extension StoreCore {
         return refused
     }
 
-    // MARK: What is to end
+    // MARK: Expiry candidates
 
     func describe(_ ids: [LeaseID], countedBy home: String) -> [DueLease] {
         ids.compactMap { slot(of: $0, countedBy: home) }.map { describe($0) }
     }
 
-    /// Keys of one lease of which is told which are instances of the service; of more all are taken for such.
+    /// The most keys of one lease that are checked for belonging to the service. If a lease has more, all are assumed
+    /// to belong to it.
     private static let describedKeysMax = 256
 
     func describe(_ slot: UInt32) -> DueLease {
@@ -196,7 +199,7 @@ extension StoreCore {
         return due
     }
 
-    /// Marks leases that are over as preserved; own ones that were renewed meanwhile are not over.
+    /// Marks expired leases as preserved, skipping those that this node owns and that have since been renewed.
     mutating func preserve(_ ids: [LeaseID], countedBy home: String, now: Moment) {
         for id in ids {
             guard let slot = slot(of: id, countedBy: home) else { continue }
@@ -205,12 +208,12 @@ extension StoreCore {
         }
     }
 
-    // MARK: After a standstill
+    // MARK: After a process pause
 
-    /// The shortest of the leases in some slots that are counted here and run; nil when there is none.
+    /// Returns the shortest duration among the running leases in `slots` that this node owns, or nil if there are none.
     func shortestLease(in slots: Range<Int>) -> Int64? { runningLeases(in: slots).map { leases.length($0) }.min() }
 
-    /// Gives those leases their whole length once more, as of `now`.
+    /// Restarts the running leases in `slots` that this node owns with their full duration, as of `now`.
     mutating func extendLeases(in slots: Range<Int>, now: Moment) {
         gaveTimeAt = now.monotonic
         for slot in runningLeases(in: slots) { leases.renew(slot, age: 0, now: now) }

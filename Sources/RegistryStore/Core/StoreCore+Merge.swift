@@ -1,6 +1,6 @@
 extension StoreCore {
-    /// Takes over what other nodes did, as one batch: per key the greatest version stays. Operations that are known,
-    /// older, or malformed (no value in a write, over a limit) change nothing.
+    /// Merges operations from other nodes as one batch, retaining the greatest version of each key. Duplicate, outdated
+    /// and malformed operations (a write without a value, or one over a limit) change nothing.
     mutating func merge(_ operations: [RemoteOperation], now: Moment) -> Outcome {
         merge(operations, now: now) { core, operation in
             !core.isKnown(operation.version)
@@ -9,8 +9,8 @@ extension StoreCore {
     }
 
     /// - Parameters:
-    ///   - isOpen: whether an operation is looked at.
-    ///   - settle: what to do about one that is older than what is known of its key.
+    ///   - isOpen: Returns whether an operation should be considered.
+    ///   - settle: Handles an operation that loses to its key's current version.
     mutating func merge(
         _ operations: [RemoteOperation], now: Moment, where isOpen: (borrowing StoreCore, RemoteOperation) -> Bool,
         settle: (inout StoreCore, RemoteOperation, _ current: Entry?, inout Batch) -> Void
@@ -67,8 +67,8 @@ extension StoreCore {
         return outcome
     }
 
-    /// Settles an operation that beats the key's version but is older than a write or delete that has no version for
-    /// this key yet. Returns false if there is no such write or delete.
+    /// Handles an operation that beats the key's version but is older than a repeated write or range delete that has no
+    /// version for this key yet. Returns false if there is no such write or delete.
     private mutating func overrule(
         _ operation: RemoteOperation, over current: Entry?, _ batch: inout Batch, now: Moment
     ) -> Bool {
@@ -84,13 +84,14 @@ extension StoreCore {
         return true
     }
 
-    /// What has an origin of this process was made here, or is a lie.
+    /// Returns whether the operation has been applied. One with this process's origin was either made here or is bogus.
     private func isKnown(_ version: Version) -> Bool {
         if version.origin == clock.origin { return true }
         return context.contains(origin: version.origin, sequence: version.sequence)
     }
 
-    /// Of its own operations a node knows by their number.
+    /// Adds an operation to the causal context. This process's own operations are tracked by the clock's sequence
+    /// number instead.
     private mutating func remember(_ version: Version) {
         guard version.origin != clock.origin else { return }
         context.insert(origin: version.origin, sequence: version.sequence)
@@ -98,8 +99,8 @@ extension StoreCore {
 
     private func isAcceptable(_ operation: RemoteOperation) -> Bool { limits.accept(operation) }
 
-    /// Whether a write has room: its entry within the bounds of what comes from others, and its lease, which is known
-    /// or finds a free slot.
+    /// Returns whether a remote write fits: its entry is within the limits for remote writes, and its lease exists or a
+    /// slot is free.
     private func hasRoom(for operation: RemoteOperation, over current: Entry?) -> Bool {
         if let lease = operation.lease, leases.isFull, leases.slot(of: lease.id) == nil { return false }
         guard let value = operation.value else { return true }
@@ -108,11 +109,14 @@ extension StoreCore {
         return growth <= 0 || growth <= limits.remoteMemoryBytes - entryBytes
     }
 
-    /// Ends an entry, unless it is an expiry of a lease that an owner keeps up at this node: then the entry is written
-    /// anew, so that no clock but the home's can expire it. A node that has passed on a heartbeat becomes the home: the
-    /// one that it was passed on to may be cut off from who has expired the lease, or gone. The expiry of a later
-    /// write, which this node never saw, ends what it replaced as well: written anew, the older content would win over
-    /// the later one.
+    /// Applies a remote delete or expiry to an entry.
+    ///
+    /// If a client is still renewing the expired lease at this node, the entry is rewritten instead, so that only the
+    /// owner's clock can expire it. A node that recently forwarded a heartbeat takes ownership, because the old owner
+    /// may have failed or be partitioned from the node that expired the lease.
+    ///
+    /// The expiry of a later write that this node never saw always removes the entry. A rewrite would let the older
+    /// content beat that later write.
     private mutating func end(
         _ entry: Entry, by operation: RemoteOperation, in index: NamespaceIndex, _ batch: inout Batch, now: Moment
     ) {
@@ -173,12 +177,12 @@ extension StoreCore {
         }
     }
 
-    // MARK: Many new entries
+    // MARK: Bulk insertion
 
-    /// Entries of new keys that wait to be put into the indexes of their namespace together, as when a node has nothing
-    /// yet and hears of all that others have.
+    /// Entries with new keys that are buffered for bulk insertion into one namespace, for example during an empty
+    /// node's first sync.
     private struct NewEntries {
-        /// Whether all of the operations can be taken for such.
+        /// Whether buffering is on: the batch is large enough, and all of it is certain to fit.
         let hasRoom: Bool
         var index: NamespaceIndex?
         var entries: [Entry] = []
@@ -192,23 +196,25 @@ extension StoreCore {
             keys.insert(entry.key)
         }
 
-        /// Whether an operation needs to find them in the indexes, or is of another namespace.
+        /// Returns whether the buffer must be flushed before `operation`, because it has a buffered key or is in
+        /// another namespace.
         func concern(_ operation: RemoteOperation, in index: NamespaceIndex) -> Bool {
             !entries.isEmpty && (self.index !== index || keys.contains(operation.key))
         }
     }
 
-    /// Whether operations are so many that it pays to gather new entries, and have room whatever they are.
+    /// Returns whether the batch is large enough for bulk insertion to pay off, and fits within the limits even in the
+    /// worst case.
     private func hasRoom(for operations: [RemoteOperation]) -> Bool {
         let costMax = limits.maxKeyBytes + 2 * max(limits.maxRegistrationBytes, Self.gatheredBytesMax) + 1_024
         return operations.count >= limits.togetherMin && operations.count <= limits.remoteEntries - entryCount
             && operations.count <= (limits.remoteMemoryBytes - entryBytes) / costMax
     }
 
-    /// Of a value that an etcd door wrote.
+    /// The largest raw (etcd) value that is buffered for bulk insertion.
     private static let gatheredBytesMax = 65_536
 
-    /// Makes the entry of a new key, which waits with the others. False for what has to be put in by itself.
+    /// Creates the entry for a new key and buffers it. Returns false if it must be inserted individually.
     private mutating func gather(
         _ operation: RemoteOperation, in index: NamespaceIndex, _ new: inout NewEntries, _ batch: inout Batch,
         now: Moment
@@ -225,7 +231,7 @@ extension StoreCore {
             lease: lease.id, deadlineSlot: lease.slot, version: operation.version, createRevision: batch.revision,
             modRevision: batch.revision, putCount: 1, registeredAt: now.unix,
             derivedIdentity: reader.identity(of: draft.content, key: operation.key, in: index.namespace))
-        // At once: others of them may name the same lease.
+        // Attach immediately, because other buffered operations may name the same lease.
         leases.attach(entry)
         new.append(entry, index)
         return true
@@ -237,7 +243,7 @@ extension StoreCore {
         new = NewEntries(hasRoom: new.hasRoom)
     }
 
-    /// The slot of the lease that an operation names: made, or taken over with what the operation says of it.
+    /// Creates or updates the lease that a remote operation names, and returns its ID and slot.
     private mutating func hold(
         _ operation: RemoteOperation, of previous: Entry?, _ batch: inout Batch, now: Moment
     ) -> (id: LeaseID?, slot: UInt32) {
@@ -248,9 +254,9 @@ extension StoreCore {
         guard let lease else { return (nil, LeaseDeadlines.none) }
         let home = leases.homeNumber(lease.home)
         if let slot = leases.slot(of: lease.id), leases.isShared(slot) == lease.isShared {
-            // A lease of one entry cannot be shared by a second key, whatever a peer says. Its entry may have gone
-            // within this batch, as when an expiry and its home's answer to that come together.
-            // Two tenants may have been granted the same ID on different nodes; their keys never share the lease.
+            // A single-entry lease can never be shared with a second key, whatever a peer sends. Its entry may have
+            // been removed earlier in this batch, as when an expiry and the owner's rewrite arrive together. Two
+            // tenants may have been granted the same ID on different nodes; their keys never share the lease.
             let isFree =
                 lease.isShared
                 ? leases.namespace(slot).isOfSameTenant(as: operation.namespace)
@@ -273,13 +279,13 @@ extension StoreCore {
 }
 
 extension RegistryLimits {
-    /// Whether an operation of another node may have this key and namespace.
+    /// Returns whether the key and namespace are valid for a remote operation.
     func accept(key: [UInt8], in namespace: Namespace) -> Bool {
         !key.isEmpty && key.count <= maxKeyBytes && !namespace.text.utf8.contains(0)
             && namespace.text.utf8.count <= maxNamespaceBytes
     }
 
-    /// Whether an operation of another node can be taken over.
+    /// Returns whether a remote operation is well formed and within the limits.
     func accept(_ operation: RemoteOperation) -> Bool {
         guard (operation.value != nil) == (operation.version.kind == .write), operation.version.sequence > 0,
             accept(key: operation.key, in: operation.namespace)

@@ -1,14 +1,14 @@
 extension StoreCore {
-    /// Takes over what happened in an external store, as one batch of `wanted` revision.
+    /// Applies changes from an external store as one batch with revision `wanted`.
     ///
-    /// - Parameter restarts: the content was listed anew and what happened before is not known: histories begin here,
-    ///   and the revision may go back.
+    /// - Parameter restarts: Whether the changes come from a full relist, so that the history before it is unknown. The
+    ///   change feed restarts here, and the revision may go backwards.
     mutating func mirror(
         _ spaces: [MirroredSpace], revision wanted: Int64, restarts: Bool, now: Moment
     ) -> (outcome: Outcome, newLeases: [LeaseID], refused: Int) {
-        // A cluster that lies may give any number.
+        // A misbehaving external store could report a negative revision.
         let wanted = max(0, wanted)
-        // Two batches never share a revision, also when one repairs what an earlier one should have brought.
+        // Two batches never share a revision, even if one repairs something that an earlier one missed.
         var batch = beginBatch(revision: restarts ? wanted : max(wanted, nextRevision))
         var mirror = MirrorBatch(ended: endedLeases(by: spaces, now: now))
         for space in spaces {
@@ -35,13 +35,13 @@ extension StoreCore {
         return (outcome, mirror.newLeases.filter { leases.slot(of: $0) != nil }, mirror.refused)
     }
 
-    /// What a batch of an external store has met so far.
+    /// The state accumulated while applying one batch from an external store.
     private struct MirrorBatch {
         var newLeases: [LeaseID] = []
         var refused = 0
-        /// Leases that a key has left.
+        /// The slots of leases that lost a key.
         var touched: Set<UInt32> = []
-        /// Leases that took their keys, with the milliseconds since they were to.
+        /// The slots of leases that expired in this batch, with the milliseconds since their deadline.
         let ended: [UInt32: Int64]
     }
 
@@ -93,7 +93,8 @@ extension StoreCore {
         guard case .service(let registration) = draft.content, let instance = registration.instance,
             !instance.id.isEmpty
         else { return draft }
-        // What a dialect registered, here or at another node, is what it would be in a store of our own.
+        // A registration made through an HTTP API, on any node, is stored without raw bytes, just as in the built-in
+        // store.
         if !ByteOrder.same(instance.origin, SkyDNSMessage.etcdOrigin),
             value.key == layout.primaryKey(service: instance.service, id: instance.id)
                 || value.key == layout.hiddenKey(service: instance.service, id: instance.id),
@@ -104,7 +105,8 @@ extension StoreCore {
         return draft
     }
 
-    /// The slot of an external lease, taken when it is new; nil when there is no room.
+    /// Returns the slot of an external lease, allocating it if the lease is new. Returns nil if the lease table is
+    /// full.
     private mutating func hold(
         _ lease: LeaseID?, in index: NamespaceIndex, _ mirror: inout MirrorBatch, of previous: Entry?
     ) -> (id: LeaseID?, slot: UInt32)? {
@@ -122,7 +124,7 @@ extension StoreCore {
             && (previous != nil || entryCount < limits.maxEntries)
     }
 
-    /// Counts a put that cannot be kept. The value before it is not served any longer: it is not what the store has.
+    /// Counts a put that cannot be stored, and removes the previous entry, which no longer matches the external store.
     private mutating func refuse(
         _ previous: Entry?, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment
     ) {
@@ -130,15 +132,15 @@ extension StoreCore {
         if let previous { take(previous, &mirror, &batch, now: now) }
     }
 
-    /// How far from the end of its lease, as it is known here, a key may go that the lease took: ends are known to the
-    /// second, and a cluster looks for those that are over twice a second, and later when it has much to do.
+    /// How close to its lease's known deadline, in milliseconds, a key's deletion must be to count as an expiry.
+    /// Deadlines are only known to the second, and etcd checks for expired leases twice a second, or later under load.
     private static let expiryWindow: ClosedRange<Int64> = -500...3_000
 
-    /// The leases that ended with a batch, with the milliseconds since they were to.
+    /// Returns the leases that appear to have expired in this batch, with the milliseconds since their deadline.
     ///
-    /// The external store does not say why a key went. A lease that is over takes all its keys at once, and at the time
-    /// that is known of it: what goes so is taken for expired. Somebody who deletes the keys in those seconds is not
-    /// told apart; what had its lease renewed elsewhere, and was not heard of since, passes for deleted.
+    /// The external store does not report why a key was deleted, so a lease counts as expired if all its keys are
+    /// deleted together near its known deadline. This is a heuristic: an explicit delete in that window looks like an
+    /// expiry, and the expiry of a lease that was renewed elsewhere without this node's knowledge looks like a delete.
     private func endedLeases(by spaces: [MirroredSpace], now: Moment) -> [UInt32: Int64] {
         var overdue: [UInt32: Int64] = [:]
         var gone: [UInt32: Int] = [:]
@@ -156,7 +158,7 @@ extension StoreCore {
         return overdue.filter { slot, _ in gone[slot] == leases.owner(slot).entries.count }
     }
 
-    /// Removes an entry that the external store does not have any more.
+    /// Removes an entry that the external store no longer has.
     private mutating func take(_ entry: Entry, _ mirror: inout MirrorBatch, _ batch: inout Batch, now: Moment) {
         let version: Version
         if entry.lease != nil, let overdue = mirror.ended[entry.deadlineSlot] {
@@ -169,7 +171,8 @@ extension StoreCore {
         remove(entry, version: version, in: space(entry.namespace), &batch)
     }
 
-    /// Notes what an external store says of a lease. False when no key has it here.
+    /// Records a lease's duration and remaining time as reported by the external store. Returns false if no local key
+    /// uses the lease.
     mutating func setMirroredLease(_ id: LeaseID, length: Int64, remaining: Int64, now: Moment) -> Bool {
         guard let slot = leases.slot(of: id), leases.isMirrored(slot), length >= 0,
             length <= limits.maxLeaseMilliseconds
@@ -178,7 +181,7 @@ extension StoreCore {
         return true
     }
 
-    /// The same of a lease that does not run.
+    /// Like `setMirroredLease`, for a suspended lease.
     mutating func suspendMirroredLease(_ id: LeaseID, length: Int64, renewedAt: Int64) -> Bool {
         guard let slot = leases.slot(of: id), leases.isMirrored(slot), length >= 0 else { return false }
         leases.suspendMirrored(slot, length: min(length, limits.maxLeaseMilliseconds), renewedAt: renewedAt)
@@ -187,7 +190,8 @@ extension StoreCore {
 
     // MARK: Planning writes
 
-    /// What intents would do, found out by doing and taking back: the refusals are those of a store of our own.
+    /// Plans intents by applying them and rolling them back, so they are rejected for the same reasons as in the
+    /// built-in store.
     mutating func rehearse(_ intents: [Intent], now: Moment) throws(RegistryError) -> [PlannedWrite] {
         let counted = counters
         var batch = beginBatch()
@@ -233,7 +237,8 @@ extension StoreCore {
             try perform(intent, at: place, &batch, now: now)
             return Self.asked(Array(batch.changes[before...])).compactMap { change in
                 guard let current = change.current else {
-                    // The entry that had the id before; somebody else may have put another one there meanwhile.
+                    // This deletes the ID's previous holder. Guard it, because another writer may have replaced that
+                    // entry.
                     return change.previous.map { .delete($0, isGuarded: true) }
                 }
                 return .put(
@@ -243,7 +248,8 @@ extension StoreCore {
         }
     }
 
-    /// A lease that the external store may know although none of our keys has it.
+    /// Allocates a temporary lease for a dry run. The external store may know the lease even though no local key uses
+    /// it.
     mutating func pretendLease(
         _ id: LeaseID, of namespace: Namespace, _ batch: inout Batch
     ) throws(RegistryError) {

@@ -58,7 +58,8 @@ extension StoreCore {
         return sum
     }
 
-    /// How many entries of the same category the tenant has; nil if the put adds none to a limited category.
+    /// Returns the tenant's number of entries in the put's category, or nil if the put does not add to a limited
+    /// category.
     private func capacityUsed(by current: Entry, over previous: Entry?, in index: NamespaceIndex) -> Int? {
         if current.isVisibleInstance {
             if let previous, previous.isVisibleInstance, !previous.isFromCatalog { return nil }

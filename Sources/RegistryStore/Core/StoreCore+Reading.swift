@@ -1,8 +1,9 @@
 extension StoreCore {
-    /// Entries that are read at once; more are read from a copy when the store is free again.
+    /// The most entries that are read under the lock. Larger ranges are read from a snapshot after the lock is
+    /// released.
     static let shortRead = 256
 
-    /// Entries with keys in `lower ..< upper` (`upper` nil: to the end), all read at once.
+    /// Immediately reads the entries with keys in `lower ..< upper`. A nil `upper` means no upper bound.
     func range(_ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int) -> RangeResult {
         let keys = namespaces[namespace]?.byKey ?? OrderedTree()
         let result = keys.range(lower, upper, limit: limit, revision: revision)
@@ -10,9 +11,9 @@ extension StoreCore {
         return result
     }
 
-    /// The same for who can wait until the store is free again. O(log n).
+    /// Like `range`, but returns a snapshot for a large range, to be read after the lock is released. O(log n).
     ///
-    /// - Parameter shortMax: entries that may be read at once.
+    /// - Parameter shortMax: The most entries to read immediately.
     func read(
         _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, shortMax: Int = StoreCore.shortRead
     ) -> RangeReading {
@@ -25,12 +26,13 @@ extension StoreCore {
                 namespace: namespace, lower: lower, upper: upper, limit: limit, revision: revision, keys: keys))
     }
 
-    /// Changes taken into the index of the past in one go.
+    /// The most changes added to the history index per lock hold.
     private static let pastSteps = 500
 
-    /// As `read`, but as the store was after a revision, and not while a batch is under way. Nil when the index of the
-    /// past is not up to date yet: ask again. Throws `compacted` when changes since then are not kept, and
-    /// `futureRevision`.
+    /// Like `read`, but at an earlier revision. Must not be called during a batch.
+    ///
+    /// - Returns: Nil if the history index has not caught up yet; call again.
+    /// - Throws: `compacted` if the changes since the revision are no longer available, or `futureRevision`.
     mutating func read(
         _ namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, at revision: Int64,
         shortMax: Int = StoreCore.shortRead
@@ -54,7 +56,7 @@ extension StoreCore {
 
     func entry(_ namespace: Namespace, id: String) -> Entry? { namespaces[namespace]?.find(id: id) }
 
-    /// Everything as one batch of writes at the present revision, ordered by namespace and key.
+    /// Returns all entries as one batch of writes at the current revision, sorted by namespace and key.
     func snapshot() -> ChangeBatch {
         var changes: [Change] = []
         changes.reserveCapacity(entryCount)
@@ -67,12 +69,12 @@ extension StoreCore {
         return ChangeBatch(revision: revision, changes: changes)
     }
 
-    /// Whole batches after a revision, until `limit` changes are reached.
+    /// Returns whole batches after a revision, until `limit` changes are reached.
     func changes(after: Int64, limit: Int) throws(RegistryError) -> [ChangeBatch] {
         try part(after: after, limit: limit).batches
     }
 
-    /// The same, to be made batches when others can use the store again.
+    /// Like `changes`, but returns raw events, to be grouped into batches after the lock is released.
     func part(after: Int64, limit: Int) throws(RegistryError) -> ChangeFeed.Part {
         guard after <= revision else { throw .futureRevision(current: revision) }
         guard after >= feed.compactedRevision else { throw .compacted(oldest: feed.oldestRevision) }
@@ -81,14 +83,14 @@ extension StoreCore {
         return part
     }
 
-    /// Forgets the history up to and including a revision; `dropCompacted` frees what it took.
+    /// Compacts the history up to and including a revision. Call `dropCompacted` afterwards to free the memory.
     mutating func compact(through: Int64) throws(RegistryError) {
         guard through <= revision else { throw .futureRevision(current: revision) }
         guard through > feed.compactedRevision else { throw .compacted(oldest: feed.oldestRevision) }
         feed.compact(through: through, max: 0)
     }
 
-    /// False when there is more to free.
+    /// Frees a limited number of compacted changes. Returns false if more remain.
     mutating func dropCompacted() -> Bool {
         let before = feed.dropped
         defer { steps.add(feed.dropped - before) }

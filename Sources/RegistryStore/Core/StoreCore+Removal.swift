@@ -1,15 +1,15 @@
-/// How entries leave the store within a batch.
+/// Removal of entries within a batch.
 extension StoreCore {
-    /// Removes an entry; a lease of its own ends with it.
+    /// Removes an entry, and its lease if that is a single-entry lease.
     mutating func remove(_ entry: Entry, version: Version, in index: NamespaceIndex, _ batch: inout Batch) {
         replace(entry, by: nil, in: index, &batch)
         note(removalOf: entry, version, &batch)
     }
 
-    /// Removes entries of one namespace that are given in the order of their keys. Many cost less than one by one, and
-    /// all others wait meanwhile.
+    /// Removes entries of one namespace, sorted by key. This is faster than removing them one by one, which shortens
+    /// the lock hold.
     ///
-    /// - Parameter version: makes the version of each removal.
+    /// - Parameter version: Creates the version of each removal.
     mutating func remove(
         all entries: [Entry], in index: NamespaceIndex, _ batch: inout Batch,
         version: (inout HybridClock, Entry) -> Version
@@ -18,7 +18,7 @@ extension StoreCore {
             for entry in entries { remove(entry, version: version(&clock, entry), in: index, &batch) }
             return
         }
-        // What they took of the indexes is freed when others can use the store again.
+        // Retain the old trees, so that their nodes are freed after the lock is released.
         if entries.count > ChangeBatch.longCount { batch.gone.append(index.orders) }
         drop(entries, from: index)
         let start = batch.changes.count
@@ -50,8 +50,8 @@ extension StoreCore {
         batch.hasRemovals = true
     }
 
-    /// Notes what an entry leaves behind that somebody has to see to: a granted lease without keys, and an id that
-    /// another entry waits for.
+    /// Records follow-up work for a replaced or removed entry: a granted lease left without keys, or a freed ID that
+    /// another entry is waiting for.
     func noteLeft(by previous: Entry, for current: Entry?, in index: NamespaceIndex, _ batch: inout Batch) {
         let slot = previous.deadlineSlot
         if let lease = previous.lease, lease != current?.lease, leases.isShared(slot), leases.owner(slot).isEmpty,
@@ -64,9 +64,9 @@ extension StoreCore {
         }
     }
 
-    /// Makes the tombstones of removals, and forgets those of keys that are there again.
+    /// Creates tombstones for removals, and deletes the tombstones of keys that were recreated.
     ///
-    /// - Parameter run: `Batch.run`.
+    /// - Parameter run: See `Batch.run`.
     mutating func bury(_ changes: ArraySlice<Change>, run: Range<Int> = 0..<0, now: Moment) {
         var place = changes.startIndex
         while place < changes.endIndex {

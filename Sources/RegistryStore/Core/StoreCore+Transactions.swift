@@ -1,13 +1,13 @@
-/// What a transaction did, or what has to come first.
+/// The result of one attempt at a transaction: either it ran, or something must be done before retrying.
 enum TransactionAttempt: Sendable {
     case done([StepReading], Receipt)
-    /// The index of the past was not up to date; it is nearer to it now.
+    /// The history index had not caught up. It has made progress; retry.
     case again
-    /// Conditions look at so many keys that others must not wait for it.
+    /// The conditions cover too many keys to evaluate under the lock. Evaluate them on this snapshot and retry.
     case look(ConditionLook)
 }
 
-/// What a step did, with ranges that may still have to be read.
+/// The result of a step, whose ranges may still have to be read from a snapshot.
 enum StepReading: Sendable {
     case changes([Change])
     case range(RangeReading)
@@ -23,9 +23,9 @@ enum StepReading: Sendable {
 }
 
 extension StoreCore {
-    /// Runs steps as one batch: all or nothing.
+    /// Runs steps as one atomic batch.
     ///
-    /// - Parameter findings: what is known of conditions from a look at them before.
+    /// - Parameter findings: Condition results from an earlier evaluation outside the lock.
     mutating func transact(
         _ steps: [Step], _ findings: ConditionFindings, now: Moment
     ) throws(RegistryError) -> (attempt: TransactionAttempt, outcome: Outcome?) {
@@ -51,33 +51,35 @@ extension StoreCore {
         return (.done(results, outcome.receipt), outcome)
     }
 
-    /// Steps whose conditions have been looked at.
+    /// A step whose conditions have been evaluated.
     private enum Planned {
         case intent(Intent)
         case range(Namespace, [UInt8], [UInt8]?, Int)
-        /// Read from what was there before the first step.
+        /// A historical read, prepared before the first step runs.
         case past(RangeReading)
         case branch(Bool, [Planned])
     }
 
-    /// What a transaction has done so far, each of it bounded.
+    /// The work that a transaction has done so far, for enforcing its limits.
     private struct TransactionSums {
         let findings: ConditionFindings
         var steps = 0
         var writes = 0
-        /// Entries looked at, or to be looked at.
+        /// The number of entries read or scheduled to be read.
         var reads = 0
-        /// Entries and changes that may still be looked at while others wait; a longer look needs none of that.
+        /// The remaining number of entries and changes that may be examined under the lock. Reads from a snapshot do
+        /// not count.
         var shortReads = 800
-        /// Bytes that conditions may look at meanwhile.
+        /// The remaining number of bytes that conditions may examine under the lock.
         var shortBytes = 4 << 20
-        /// The index of the past is not up to date.
+        /// Whether planning stopped because the history index had not caught up.
         var lacksPast = false
 
         mutating func take(_ entries: Int) { shortReads = max(0, shortReads - entries) }
     }
 
-    /// Nil when conditions have to be looked at first.
+    /// Evaluates conditions and selects branches. Returns nil if conditions must first be evaluated outside the lock,
+    /// or if the history index is behind.
     private mutating func plan(_ steps: [Step], _ sums: inout TransactionSums) throws(RegistryError) -> [Planned]? {
         var planned: [Planned] = []
         for step in steps {
@@ -135,9 +137,9 @@ extension StoreCore {
         return true
     }
 
-    /// What a condition is about, when others can wait for a look at it.
+    /// Returns the entries that a condition covers, or nil if they are too many or too large to examine under the lock.
     private func shortRead(_ condition: StepCondition, _ count: Int, _ sums: inout TransactionSums) -> [Entry]? {
-        // Nothing there is decided now: what was there at an earlier look is gone.
+        // Decide an empty range now, because an earlier result may rest on entries that no longer exist.
         guard count > 0 else { return [] }
         guard count <= sums.shortReads else { return nil }
         sums.shortReads -= count
@@ -146,10 +148,10 @@ extension StoreCore {
         return sums.shortBytes >= 0 ? entries : nil
     }
 
-    /// Changes that one passes over at the cost of reading an entry.
+    /// The number of historical changes that cost as much to scan as one entry costs to read.
     private static let changesPerRead = 16
 
-    /// Counts what reading a range costs before it is read.
+    /// Charges a range's size against the transaction's read limit before it is read, and returns that size.
     @discardableResult
     private func count(
         _ namespace: Namespace, _ lower: [UInt8], _ upper: [UInt8]?, limit: Int, _ sums: inout TransactionSums

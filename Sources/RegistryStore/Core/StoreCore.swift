@@ -1,60 +1,64 @@
-/// The store without time, threads or chance: state and wishes and `now` go in, changes come out.
+/// The store's deterministic state machine. It has no clock, threads or randomness: it takes intents and `now`, and
+/// returns changes.
 ///
-/// Every call either does all it was asked for or leaves the state as it was. `Registry` is the only owner; it guards
-/// the core with a lock, reads the clock, and tells the observers.
+/// Every call either succeeds completely or leaves the state unchanged. `Registry` is the only owner; it guards the
+/// core with a lock, reads the clock and notifies observers.
 struct StoreCore: ~Copyable {
-    /// Has the compiler handle this structure by its address: as a value, the check of who owns it takes half of the
-    /// time that this module needs.
+    /// Makes the compiler pass this struct by address. Otherwise, ownership checking takes half of this module's
+    /// compile time.
     private let isIndirect: (any Sendable)? = nil
     let layout: KeyLayout
     let isMirror: Bool
     var limits: RegistryLimits
     private(set) var namespaces: [Namespace: NamespaceIndex] = [:]
-    /// The one that was written last: mostly it is written next as well.
+    /// The most recently written namespace, cached because the next write usually goes there too.
     private var recent: NamespaceIndex?
-    /// How many namespaces each tenant has, by that of its registrations.
+    /// The number of namespaces of each tenant, keyed by the tenant's registrations namespace.
     private(set) var tenants: [Namespace: Int] = [:]
     var leases: LeaseTable
     var tombstones: TombstoneTable
     var feed: ChangeFeed
     var past = PastIndex()
-    /// Of what is being written.
+    /// The large values of the current write, parsed before the lock was taken.
     var longValues = LongValues()
-    /// What is being done under the present hold of the lock.
+    /// The work done during the current lock hold.
     let steps = StepCount()
     var skipped: SkippedValues
     var clock: HybridClock
-    /// Operations of other processes that have been taken over.
+    /// The operations of other processes that have been applied.
     var context: CausalContext
-    /// Why nothing can be kept on the disk now; nil when it can, or need not be.
+    /// The error to return while persistence is failing. Nil if persistence works or is off.
     var keepingFailure: RegistryError?
-    /// As long as that is so: the last revision that an equal put may take.
+    /// While persistence is failing, the highest revision that an equal put may still use.
     var equalPutsThrough = Int64.max
-    /// Since when an origin of the context has had neither entry nor tombstone, in monotonic milliseconds.
+    /// For each origin in the context that has no entries or tombstones, since when, in monotonic milliseconds.
     var idleOrigins: [UInt64: Int64] = [:]
-    /// When origins were looked through last, in monotonic milliseconds.
+    /// The time of the last scan for idle origins, in monotonic milliseconds.
     var lastSweep: Int64 = 0
-    /// When a session with a peer was completed, or a peer had nothing new, in monotonic milliseconds; nil before that.
+    /// When a sync session last completed or a peer had nothing new, in monotonic milliseconds. Nil if neither has
+    /// happened.
     var lastSync: Int64?
     /// See `Registry.setRejoining`.
     var isRejoining = false
     var repeatedWrites = RepeatedWrites()
     var silentOperations = SilentOperations()
-    /// Reset sessions completed here: what they removed has left no trace for those whom this node tells.
+    /// The number of reset sessions completed. A reset removes entries without tombstones, so it voids this node's own
+    /// outgoing sessions.
     var resetsJoined = 0
-    /// What replication looks entries up by; nil until the node is one of a cluster.
+    /// The index of entries by dot. Nil until replication starts.
     var replica: ReplicaIndex?
     private(set) var catalogs = CatalogIndex()
-    /// Heartbeats for leases that other nodes count; nil when such a heartbeat makes this node the home.
+    /// The queue of heartbeats for leases that other nodes own. If nil, such a heartbeat makes this node take
+    /// ownership.
     var forwarding: HeartbeatQueue?
-    /// Why this node must not make versions now; nil when it may.
+    /// Set while this node must not issue versions because of clock skew.
     var fence: WriteFence?
-    /// When this process last gave leases time by itself, after a start or a pause: one that was not renewed since then
-    /// runs without anybody having said that its owner is there.
+    /// When this process last extended leases without a heartbeat, after a restart or a pause. For a lease not renewed
+    /// since, there is no evidence that its client is alive.
     var gaveTimeAt = Int64.min
-    /// That of the last batch, as etcd's clients know it; 0 before the first.
+    /// The revision of the last batch, as etcd clients see it. 0 before the first batch.
     private(set) var revision: Int64 = 0
-    /// Which revisions this node gives.
+    /// The source of this node's revisions.
     var row = RevisionRow()
     private(set) var entryCount = 0
     private(set) var entryBytes = 0
@@ -62,7 +66,7 @@ struct StoreCore: ~Copyable {
     var serviceCount = 0
     var counters = Counters()
 
-    /// What has been done since the start.
+    /// Operation counts since startup.
     struct Counters {
         var puts = 0
         var deletes = 0
@@ -72,7 +76,7 @@ struct StoreCore: ~Copyable {
         var remoteRefused = 0
         var remoteBeyondLimit = 0
 
-        /// Counts changes by what they did. They are looked at where they lie: a copy of each would touch its entries.
+        /// Counts changes by kind. Takes a span, because copying a change would retain its entries.
         fileprivate mutating func note(_ changes: Span<Change>) {
             for index in changes.indices where !changes[index].isReshown {
                 if changes[index].current != nil {
@@ -99,24 +103,24 @@ struct StoreCore: ~Copyable {
         context = CausalContext(limits: limits)
     }
 
-    /// What has happened in a batch so far, and what takes it back.
+    /// The changes of a batch in progress, and the state needed to roll it back.
     struct Batch {
         /// The revision the batch will have when it changes anything.
         let revision: Int64
         fileprivate let clockBefore: HybridClock
         var changes: [Change] = []
-        /// Values that do not decode, by the place of their change.
+        /// Values that could not be decoded, keyed by their change's index.
         var skipped: [Int: SkippedValue] = [:]
-        /// Leases taken, changed, and to be ended when the batch is done.
+        /// The leases that the batch allocated, modified, and will release on commit.
         var allocated: [UInt32] = []
         var changed: [LeaseRecord] = []
         var ended: [UInt32] = []
         var renewals = 0
-        /// Granted leases whose last entry has left them.
+        /// The granted leases that lost their last entry.
         var left: [UInt32] = []
-        /// Ids that entries have left and that others wait for.
+        /// Freed instance IDs that other entries are waiting for.
         var freed: [(namespace: Namespace, id: String)] = []
-        /// Slots of leases counted elsewhere whose heartbeats are to be passed on.
+        /// The slots of other nodes' leases whose heartbeats will be forwarded on commit.
         var forwarded: [UInt32] = []
         /// Keys of `Intent.reassert`, which takes effect on commit.
         var reasserted: [EntryKey] = []
@@ -126,19 +130,19 @@ struct StoreCore: ~Copyable {
         var repeats: [(EntryKey, UInt64)] = []
         /// Tombstones of missing keys, which are stored on commit.
         var unseenDeletes: [(EntryKey, Version)] = []
-        /// A removal in this batch: a later put of the key must be newer than it.
+        /// Whether the batch has a removal. A later put of the same key needs a newer version than the removal.
         var hasRemovals = false
-        /// Tombstones were kept as the changes came, as a batch can that is never taken back.
+        /// Whether tombstones were already stored with each change. Only a batch that is never rolled back may do this.
         var hasTombstones = false
-        /// The places of removals that are of one namespace and in the order of their keys.
+        /// The index range of removals in `changes` that are in one namespace and sorted by key.
         var run = 0..<0
-        /// What is freed with the outcome.
+        /// Objects to free with the outcome, after the lock is released.
         var gone: [any Sendable] = []
-        /// The batch is only tried and always taken back.
+        /// Whether this is a dry run, which is always rolled back.
         var isRehearsal = false
     }
 
-    /// What a call did, for the owner to pass on.
+    /// The effects of a call, for `Registry` to publish.
     struct Outcome: Sendable {
         var receipt: Receipt
         /// Nil when nothing changed.
@@ -146,9 +150,9 @@ struct StoreCore: ~Copyable {
         var skipped: [SkippedValue] = []
         /// Operations of other nodes that had not been seen before.
         var fresh: [RemoteOperation] = []
-        /// Operations of other nodes that this node could not take over.
+        /// The number of remote operations that this node rejected.
         var refused = 0
-        /// What the batch made the store forget; freed with the outcome.
+        /// Objects that the batch discarded. They are freed with the outcome, after the lock is released.
         var gone: [any Sendable] = []
         /// Entries that got a new version and nothing else.
         var restamps: [Change] = []
@@ -160,13 +164,13 @@ struct StoreCore: ~Copyable {
 
     var nextRevision: Int64 { row.next(after: revision) }
 
-    /// A batch of a mirror, whose revisions are the external store's.
+    /// Begins a batch in a mirror, whose revisions come from the external store.
     func beginBatch(revision: Int64) -> Batch { Batch(revision: revision, clockBefore: clock) }
 
-    /// Takes over the revision of an external store where no change of ours says it.
+    /// Sets the revision without a change, for example to follow an external store.
     mutating func setRevision(_ revision: Int64) { self.revision = revision }
 
-    /// Makes a batch final: ends leases, keeps tombstones, appends to the feed.
+    /// Commits a batch: releases ended leases, stores tombstones and appends to the change feed.
     mutating func commit(_ batch: consuming Batch, now: Moment) -> Outcome {
         for key in batch.reasserted { reassert(key, &batch, now: now) }
         settleIDs(&batch)
@@ -195,7 +199,7 @@ struct StoreCore: ~Copyable {
             skipped: notices, gone: batch.gone, restamps: restamps, hasUnseenDeletes: hasUnseenDeletes)
     }
 
-    /// Remembers the values of a batch that are skipped, and forgets those that it replaces.
+    /// Records the batch's skipped values, and clears those that it replaced.
     private mutating func noteSkipped(_ batch: Batch) -> [SkippedValue] {
         guard !skipped.isEmpty || !batch.skipped.isEmpty else { return [] }
         var notices: [SkippedValue] = []
@@ -209,32 +213,32 @@ struct StoreCore: ~Copyable {
         return notices
     }
 
-    /// Keeps a batch for those who resume; what it leaves no room for goes.
+    /// Appends a batch to the change feed. Returns evicted events for the caller to free later.
     private mutating func append(_ batch: ChangeBatch) -> (any Sendable)? {
         let before = feed.dropped
         let gone = feed.append(batch)
-        // Each change goes once; only a large one can take many with it.
+        // Evicting one change per new change is amortized. Count only the excess, which a large change can cause.
         steps.add(max(0, feed.dropped - before - batch.changes.count))
-        // More than come in, so that it ends when nobody reads the past any more.
+        // Remove more than were added, so that the index drains when historical reads stop.
         past.forget(feed, max: min(2 * batch.changes.count, limits.stepsPerHold), steps)
         return gone
     }
 
-    /// Forgets granted leases that others count and that have no key here any more. What becomes of them is known only
-    /// where they are counted, and never told here: there is no operation for a lease.
+    /// Releases other nodes' granted leases that no longer have a key here. Leases are replicated only through their
+    /// keys, so this node would never learn that they ended.
     private mutating func releaseLeft(_ slots: [UInt32]) {
         for slot in slots where leases.owner(slot).isEmpty && !leases.isHome(slot) && !leases.isMirrored(slot) {
             leases.release(slot)
         }
     }
 
-    /// Changes without those of entries that are only shown under another id because of them.
+    /// Returns the changes that were requested, omitting ID reassignments that were only side effects.
     static func asked(_ changes: [Change]) -> [Change] {
         let span = changes.span
         return span.indices.contains { span[$0].isReshown } ? changes.filter { !$0.isReshown } : changes
     }
 
-    /// Takes everything in the batch back.
+    /// Undoes all of the batch's changes.
     mutating func rollBack(_ batch: Batch, now: Moment) {
         for change in batch.changes.reversed() {
             swap(change.current, for: change.previous, in: space(change.namespace))
@@ -245,7 +249,7 @@ struct StoreCore: ~Copyable {
         counters.refusals += 1
     }
 
-    /// The index of a namespace, made when it is missing; `dropEmpty` takes it away again.
+    /// Returns a namespace's index, creating it if necessary. `dropEmpty` removes it again.
     mutating func space(_ namespace: Namespace) -> NamespaceIndex {
         if let recent, recent.namespace == namespace { return recent }
         if let index = namespaces[namespace] {
@@ -257,13 +261,13 @@ struct StoreCore: ~Copyable {
         return index
     }
 
-    /// Takes the index of a namespace that has none.
+    /// Registers the index of a namespace that does not have one yet.
     mutating func add(_ index: NamespaceIndex) {
         namespaces[index.namespace] = index
         tenants[index.namespace.with(.registrations), default: 0] += 1
     }
 
-    /// Forgets a namespace without entries.
+    /// Removes a namespace's index if it is empty.
     mutating func dropEmpty(_ namespace: Namespace) {
         guard let index = namespaces[namespace], index.isEmpty else { return }
         namespaces[namespace] = nil
@@ -272,10 +276,9 @@ struct StoreCore: ~Copyable {
         tenants[tenant] = tenants[tenant].flatMap { $0 > 1 ? $0 - 1 : nil }
     }
 
-    /// Puts `current` in the place of `previous`, either of which may be nil, in all indexes and sums, and hangs it on
-    /// its lease.
+    /// Replaces `previous` with `current` in all indexes, totals and leases. Either may be nil.
     ///
-    /// - Parameter neighbour: as `NamespaceIndex.replace` takes it.
+    /// - Parameter neighbour: Passed on to `NamespaceIndex.replace`.
     mutating func swap(
         _ previous: Entry?, for current: Entry?, beside neighbour: Entry? = nil, in index: NamespaceIndex
     ) {
@@ -287,7 +290,7 @@ struct StoreCore: ~Copyable {
         count(previous, for: current)
     }
 
-    /// Takes entries that are given in the order of their keys out of the indexes, the sums and their leases.
+    /// Removes entries, sorted by key, from the indexes, the totals and their leases.
     mutating func drop(_ entries: [Entry], from index: NamespaceIndex) {
         serviceCount -= index.serviceCount
         index.remove(all: entries)
@@ -296,7 +299,7 @@ struct StoreCore: ~Copyable {
         for entry in entries { count(entry, for: nil) }
     }
 
-    /// Counts `current` in the place of `previous`.
+    /// Updates the totals and the replica and catalog indexes for the replacement of `previous` with `current`.
     mutating func count(_ previous: Entry?, for current: Entry?) {
         steps.add()
         if let replica { Self.note(previous, current, in: replica) }

@@ -1,11 +1,11 @@
-/// What is left of a removed entry: enough to refuse older writes of its key, nothing of its value.
+/// The record of a removed entry. It holds enough to reject older writes of the key, but not the value.
 package final class Tombstone: Sendable {
     package let namespace: Namespace
     package let key: [UInt8]
     package let version: Version
-    /// Monotonic milliseconds of this node when the removal was applied here.
+    /// When this node applied the removal, in monotonic milliseconds.
     package let removedAt: Int64
-    /// Whether the entry had a lease, which shortens how long the tombstone is kept.
+    /// Whether the entry had a lease, which shortens the tombstone's retention.
     package let wasLeased: Bool
     /// Whether it counts towards the per-namespace limit on deletes of unseen keys.
     fileprivate let isUnseen: Bool
@@ -24,7 +24,7 @@ package final class Tombstone: Sendable {
         self.slot = slot
     }
 
-    /// Estimated memory: object, key array, places in two trees and the order of age.
+    /// The estimated memory use in bytes: the object, the key array, slots in two trees and the age list.
     var cost: Int { 216 + key.count }
 }
 
@@ -37,15 +37,16 @@ enum TombstoneOrder: TreeOrder {
     }
 }
 
-/// All tombstones: found by key in O(log n), given up by age or, oldest first, under the memory bound.
+/// All tombstones, with O(log n) lookup by key. They are discarded when their retention ends, or oldest first when the
+/// memory limit is reached.
 struct TombstoneTable: ~Copyable {
     private var tree = OrderedTree<TombstoneOrder>()
-    /// By dot, for replication; nil while there is none.
+    /// The tombstones by dot. Nil until replication starts.
     private var dots: OrderedTree<TombstoneDotOrder>?
-    /// By slot; nil in free ones.
+    /// The tombstone in each slot, or nil if the slot is free.
     private var slots = Column<Tombstone?>()
     private var links = SlotLinks()
-    /// Slots in the order of removal, by how long they are kept, and free ones.
+    /// One list of slots per retention period, oldest first, and the list of free slots.
     private var leased = SlotList()
     private var permanent = SlotList()
     private var free = SlotList()
@@ -59,13 +60,15 @@ struct TombstoneTable: ~Copyable {
     private(set) var unseenCount = 0
     private(set) var unseenEvicted = 0
     private(set) var bytes = 0
-    /// Given up under the memory bound.
+    /// The number of tombstones evicted because of the memory limit.
     private(set) var evicted = 0
-    /// Per origin the greatest sequence of a removal that is not remembered any more (replication's floor).
+    /// For each origin, the highest sequence number of a removal whose tombstone has been discarded. Replication calls
+    /// this the floor.
     private(set) var floors: [UInt64: UInt64] = [:]
-    /// For who keeps tombstones on a disk; nil when nobody does.
+    /// The changes that need to be persisted. Nil if persistence is off.
     var news: TombstoneNews?
-    /// A floor was not noted for want of room: no peer is known to have all that is forgotten here.
+    /// Whether a floor could not be recorded because of the origin limit. If so, no peer can be assumed to know all the
+    /// removals discarded here.
     private(set) var hasLostFloors = false
 
     private let bytesMax: Int
@@ -89,17 +92,17 @@ struct TombstoneTable: ~Copyable {
     /// Whether any tombstone is a `DeleteSelector`.
     var hasSelectors: Bool { selectorCount > 0 }
 
-    /// Begins to keep what `forEach(from:)` walks.
+    /// Builds the index by dot that `forEach(from:)` needs.
     mutating func startReplicating() {
         var dots = OrderedTree<TombstoneDotOrder>()
         for tombstone in all() { dots.insert(tombstone) }
         self.dots = dots
     }
 
-    /// The tombstones from a dot on, in the order of dots, until `body` gives false.
+    /// Visits the tombstones in dot order, starting at `dot`, until `body` returns false.
     func forEach(from dot: Dot, _ body: (Tombstone) -> Bool) { dots?.forEach(from: dot.sortBytes, body) }
 
-    /// Takes over what a peer has forgotten of an origin.
+    /// Raises an origin's floor, after this node or a peer has discarded its tombstones up to `floor`.
     mutating func raiseFloor(of origin: UInt64, to floor: UInt64) {
         guard floor > 0 else { return }
         let known = floors[origin] ?? 0
@@ -119,10 +122,10 @@ struct TombstoneTable: ~Copyable {
     /// All tombstones in key order. O(n).
     func all() -> [Tombstone] { tree.elements }
 
-    /// The same as a copy that stays as it is. O(1).
+    /// A snapshot of all tombstones in key order. O(1).
     var byKey: OrderedTree<TombstoneOrder> { tree }
 
-    /// Remembers a removal; an older tombstone of the key is forgotten. O(log n), and what the bound makes go.
+    /// Records a removal, replacing any older tombstone for the key. O(log n), plus any evictions.
     mutating func insert(_ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64, wasLeased: Bool) {
         let isSelector = DeleteSelector.isSelector(in: namespace)
         add(make(namespace, key, version, at: now, wasLeased: wasLeased, isUnseen: isSelector))
@@ -177,9 +180,9 @@ struct TombstoneTable: ~Copyable {
         }
     }
 
-    /// As for one removal after the other, at less cost when their keys lie close together. Each key is there once.
+    /// Records many removals, faster than one by one if their keys are close together. Each key may appear only once.
     ///
-    /// - Parameter isInOrder: whether they are of one namespace and in the order of their keys.
+    /// - Parameter isInOrder: Whether the removals are in one namespace and sorted by key.
     mutating func insert(_ removals: ArraySlice<Change>, isInOrder: Bool, at now: Int64) {
         let made = removals.compactMap { change in
             change.previous.map {
@@ -190,7 +193,7 @@ struct TombstoneTable: ~Copyable {
         keepBound()
     }
 
-    /// Makes a tombstone with its place in all orders but that of keys.
+    /// Creates a tombstone and adds it to every index except the tree by key.
     private mutating func make(
         _ namespace: Namespace, _ key: [UInt8], _ version: Version, at now: Int64, wasLeased: Bool,
         isUnseen: Bool = false
@@ -229,14 +232,14 @@ struct TombstoneTable: ~Copyable {
         return taken
     }
 
-    /// Takes over how far an earlier process has forgotten.
+    /// Restores a persisted floor.
     mutating func restoreFloor(of origin: UInt64, to floor: UInt64) {
         raiseFloor(of: origin, to: floor)
-        // Whether one was lost is not kept: where there was no room for more, one may have been.
+        // `hasLostFloors` is not persisted. If the table is full, assume that a floor was lost.
         if floors.count >= originsMax { hasLostFloors = true }
     }
 
-    /// Forgets the tombstone of a key that was written again; a newer version stands for it now.
+    /// Removes the tombstone of a key that was written again. The new entry's version now rejects older writes.
     mutating func supersede(_ namespace: Namespace, _ key: [UInt8]) {
         if let tombstone = find(namespace, key) { remove(tombstone) }
     }
@@ -246,7 +249,7 @@ struct TombstoneTable: ~Copyable {
         release(tombstone)
     }
 
-    /// Forgets one that is not in the tree of keys any more.
+    /// Removes a tombstone from the remaining indexes, after it has left the tree by key.
     private mutating func release(_ tombstone: Tombstone) {
         if dots != nil {
             let dot = tombstone.version.dot.sortBytes
@@ -260,9 +263,9 @@ struct TombstoneTable: ~Copyable {
         links.append(slot, to: &free)
     }
 
-    /// Forgets what is older than its time, at most `limit` of each kind.
+    /// Discards up to `limit` tombstones of each kind whose retention has ended.
     ///
-    /// - Returns: whether there is no more.
+    /// - Returns: Whether no expired tombstones remain.
     mutating func expire(now: Int64, limit: Int, _ steps: StepCount) -> Bool {
         for _ in 0..<limit {
             let oldest = [first(of: leased, at: now &- leasedKeep), first(of: permanent, at: now &- permanentKeep)]
@@ -289,14 +292,14 @@ struct TombstoneTable: ~Copyable {
         return first.removedAt <= second.removedAt ? first : second
     }
 
-    /// Gives up a tombstone while its key has not been written again.
+    /// Discards a tombstone whose key has not been written again, and raises its origin's floor.
     private mutating func forget(_ tombstone: Tombstone) {
         remove(tombstone)
         news?.forgotten.append(tombstone)
         raiseFloor(of: tombstone.version.origin, to: tombstone.version.sequence)
     }
 
-    /// What is wrong with the two trees; nil when nothing is.
+    /// Returns a description of an inconsistency in the two trees, or nil if there is none.
     func checkInvariants() -> String? {
         guard let dots else { return nil }
         if let problem = dots.checkInvariants() { return "tombstones by dot: \(problem)" }

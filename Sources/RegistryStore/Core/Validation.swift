@@ -1,4 +1,4 @@
-/// Limits and forms of what a door may write; the one place that refuses by them.
+/// Validates the size and format of local writes. All APIs rely on these checks.
 enum Validation {
     static func check(
         namespace: Namespace, key: [UInt8], limits: RegistryLimits
@@ -39,7 +39,7 @@ enum Validation {
         try bound("lease_milliseconds", Int(leaseMilliseconds), Int(limits.maxLeaseMilliseconds))
     }
 
-    /// Zero octets part the fields of index keys, so names may not hold one.
+    /// Index keys use a zero byte as a separator, so names must not contain one.
     private static func checkNoZero(_ field: String, _ text: String) throws(RegistryError) {
         guard !text.utf8.contains(0) else {
             throw .invalid(field: field, value: "\\0", expected: "a name without NUL bytes")
@@ -52,12 +52,12 @@ enum Validation {
 }
 
 extension Registration {
-    /// Bytes of all its texts.
+    /// The total size of all its strings, in bytes.
     var textBytes: Int {
         plainTextBytes + (instance?.textBytes ?? 0)
     }
 
-    /// Those of its texts without its instance's.
+    /// The size of its strings in bytes, excluding the instance attributes.
     var plainTextBytes: Int {
         let count = text.utf8.count + group.utf8.count
         if case .name(let name) = host { return count + name.utf8.count }
@@ -66,10 +66,10 @@ extension Registration {
 }
 
 extension Entry {
-    /// Of the object, its registration and its places in trees.
+    /// The estimated bytes for the object, its registration and its index slots.
     private static let fixedCost = 600
 
-    /// Estimated memory of the entry with its places in the indexes: for budgets, not exact.
+    /// The estimated memory use of the entry and its index slots, in bytes. Used for limits; not exact.
     package var cost: Int {
         var count = Self.fixedCost + key.count
         if let instance { count += instance.textBytes }
@@ -78,7 +78,8 @@ extension Entry {
         return count + (rare.storedValue?.count ?? 0)
     }
 
-    /// What the entry of a value costs at most. The texts of a registration are at most as long as its JSON.
+    /// Returns an upper bound on the `cost` of an entry with this value. A registration's strings are no longer than
+    /// its JSON.
     static func cost(of value: PutValue, key: [UInt8]) -> Int {
         switch value {
         case .bytes(let bytes): fixedCost + key.count + 2 * bytes.count

@@ -1,11 +1,11 @@
 import JSON
 
-/// Finds out what values mean; on any thread.
+/// Interprets stored values as services. Usable from any thread.
 package struct ValueReader: Sendable {
     let layout: KeyLayout
     let tagsMax: Int
 
-    /// What bytes mean under a key. Never fails: what is no service is opaque.
+    /// Interprets raw bytes for a key. Never fails: anything that is not a service becomes an opaque value.
     func draft(_ bytes: [UInt8], key: [UInt8], in namespace: Namespace) -> StoreCore.Draft {
         guard namespace.kind == .registrations, layout.mayHoldService(key) else { return Self.opaque(bytes) }
         var registration: Registration
@@ -39,8 +39,8 @@ package struct ValueReader: Sendable {
         StoreCore.Draft(content: .opaque, storedValue: bytes, skipReason: reason)
     }
 
-    /// The identity of an entry whose value does not name one, as long as nobody else has its id: what
-    /// `StoreCore.identity` gives then.
+    /// Returns the derived identity of an entry whose value claims no ID, assuming that the ID is uncontested. In that
+    /// case it equals the result of `StoreCore.identity`.
     func identity(of content: Content, key: [UInt8], in namespace: Namespace) -> InstanceIdentity? {
         guard case .service(let registration) = content, registration.claimedID == nil else { return nil }
         if let instance = registration.instance {
@@ -52,10 +52,9 @@ package struct ValueReader: Sendable {
     }
 }
 
-/// What the long ones of the values to be written mean, found out before the store is locked: reading a megabyte takes
-/// milliseconds.
+/// The large values of a write, parsed before the store's lock is taken, because parsing a megabyte takes milliseconds.
 struct LongValues: Sendable {
-    /// Length from which on a value is long.
+    /// The size in bytes from which a value is parsed in advance.
     static let bytesMin = 4_096
 
     private var drafts: [[UInt8]: [(namespace: Namespace, bytes: [UInt8], draft: StoreCore.Draft)]] = [:]
@@ -75,7 +74,7 @@ struct LongValues: Sendable {
     }
 }
 
-/// Bytes that are to be written.
+/// A raw value to be written, with its namespace and key.
 struct WrittenBytes {
     let namespace: Namespace
     let key: [UInt8]
@@ -83,7 +82,7 @@ struct WrittenBytes {
 }
 
 extension PutValue {
-    /// The value where it is bytes.
+    /// The raw bytes, or nil if the value is a registration.
     var bytes: [UInt8]? {
         if case .bytes(let bytes) = self { return bytes }
         return nil
@@ -91,7 +90,7 @@ extension PutValue {
 }
 
 extension [Intent] {
-    /// Whether any writes a long value. They are looked at where they lie.
+    /// Whether any intent writes a large value. Uses a span to avoid copying the intents.
     var haveLongValue: Bool {
         let intents = span
         return intents.indices.contains { intents[$0].valueBytes >= LongValues.bytesMin }
@@ -99,7 +98,7 @@ extension [Intent] {
 }
 
 extension Intent {
-    /// The length of the bytes that it writes.
+    /// The size of the raw value that the intent writes, or 0.
     fileprivate var valueBytes: Int {
         switch self {
         case .put(_, _, .bytes(let bytes)?, _, _): bytes.count
@@ -107,7 +106,7 @@ extension Intent {
         }
     }
 
-    /// Nil when it writes none.
+    /// The raw value that the intent writes, if any.
     var written: WrittenBytes? {
         guard case .put(let namespace, let key, let value?, _, _) = self else { return nil }
         return value.bytes.map { WrittenBytes(namespace: namespace, key: key, bytes: $0) }
@@ -115,7 +114,7 @@ extension Intent {
 }
 
 extension Step {
-    /// All that it may write.
+    /// The raw values that the step could write, on either branch.
     var written: [WrittenBytes] {
         switch self {
         case .intent(let intent): intent.written.map { [$0] } ?? []

@@ -1,15 +1,17 @@
-/// Why a node must not make versions: its clock is too far from the others', and what it wrote would win or lose
-/// against their clients' writes by that error.
+/// Blocks a node from issuing versions because its clock is too far from the cluster's. Otherwise the skew would decide
+/// whether its writes win or lose against other nodes' writes.
 package struct WriteFence: Hashable, Sendable {
-    /// Median of the peers' clocks minus this node's, in milliseconds.
+    /// The median of the peers' clocks minus this node's clock, in milliseconds.
     package let offsetMilliseconds: Int64
 
     package init(offsetMilliseconds: Int64) { self.offsetMilliseconds = offsetMilliseconds }
 }
 
 extension StoreCore {
-    /// Throws while the node is fenced. Heartbeats of leases counted here, puts that repeat what is
-    /// there among them, expiries, merging and reading go on.
+    /// Throws while the node is fenced.
+    ///
+    /// The fence does not block reads, merges, expiries or heartbeats for this node's own leases, including puts that
+    /// repeat the existing entry.
     func checkFence() throws(RegistryError) {
         guard let fence else { return }
         let seconds = fence.offsetMilliseconds.magnitude / 1000

@@ -1,9 +1,10 @@
-/// Byte-wise comparison of keys and texts: the one order of every index.
+/// Bytewise comparison of keys and strings, which is the order of every index.
 enum ByteOrder {
-    /// Less than, equal to, or greater than 0, as `memcmp` and then the length. O(length), allocates nothing.
+    /// Compares like `memcmp`, then by length, and returns a negative number, zero or a positive number. Does not
+    /// allocate.
     static func compare(_ a: Span<UInt8>, _ b: Span<UInt8>) -> Int {
         let shared = min(a.count, b.count)
-        // SAFETY: octets have neither padding nor invalid values, so their raw view shows just them.
+        // SAFETY: `UInt8` has no padding or invalid bit patterns, so the raw view is valid.
         let rawA = unsafe a.bytes
         let rawB = unsafe b.bytes
         var offset = 0
@@ -27,20 +28,22 @@ enum ByteOrder {
         bytes.count >= prefix.count && compare(bytes.span.extracting(first: prefix.count), prefix.span) == 0
     }
 
-    /// Compares the UTF-8 of two texts. Unlike `String`'s order it tells canonically equivalent texts apart.
+    /// Compares the UTF-8 bytes of two strings. Unlike `String`'s order, this distinguishes canonically equivalent
+    /// strings.
     static func compare(_ a: String, _ b: String) -> Int { compare(a.utf8Span.span, b.utf8Span.span) }
 
-    /// Whether two texts have the same bytes; `==` of `String` would take canonically equivalent ones as equal.
+    /// Returns whether two strings have the same bytes. `String`'s `==` would treat canonically equivalent strings as
+    /// equal.
     static func same(_ a: String, _ b: String) -> Bool {
         a.utf8.count == b.utf8.count && compare(a, b) == 0
     }
 
-    /// The digest of a probe, as `SortBytes.digest`.
+    /// Returns the eight bytes at `offset` as a zero-padded big-endian integer, like `SortBytes.digest`.
     static func digest(_ probe: [UInt8], at offset: Int) -> UInt64 { digest(probe.span, at: offset) }
 
     static func digest(_ probe: Span<UInt8>, at offset: Int) -> UInt64 {
         if offset + 8 <= probe.count {
-            // SAFETY: octets have neither padding nor invalid values, and all eight lie within the span.
+            // SAFETY: `UInt8` has no padding or invalid bit patterns, and all eight bytes are within the span.
             return unsafe probe.bytes.unsafeLoadUnaligned(fromByteOffset: offset, as: UInt64.self).bigEndian
         }
         var digest: UInt64 = 0

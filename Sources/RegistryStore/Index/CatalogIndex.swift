@@ -1,10 +1,11 @@
-/// The entries that catalogs brought, by whose they are. A store without catalogs has none, and pays a look at the
-/// origin of what is written. Every change costs O(log n) for each witness.
+/// An index of the entries that came from discovery sources, by source and witness (see `CatalogOrigin`).
+///
+/// Without sources it is empty and costs one origin check per write. Each change costs O(log n) per witness.
 struct CatalogIndex {
     private var byOwner: [String: OrderedTree<LeaseKeyOrder>] = [:]
-    /// Entries of each namespace.
+    /// The number of such entries in each namespace.
     private var counts: [Namespace: Int] = [:]
-    /// Grows with every change of such an entry.
+    /// Incremented on every change to such an entry.
     private(set) var changes = 0
 
     mutating func replace(_ previous: Entry?, by current: Entry?) {
@@ -12,12 +13,12 @@ struct CatalogIndex {
         if let current, let origin = current.catalogOrigin { insert(current, origin) }
     }
 
-    /// The entries of one witness of a source in the order of namespaces and keys. A copy costs nothing.
+    /// Returns an O(1) snapshot of the entries of one witness of a source, sorted by namespace and key.
     func entries(ownedBy owner: String) -> OrderedTree<LeaseKeyOrder> { byOwner[owner] ?? OrderedTree() }
 
     func count(in namespace: Namespace) -> Int { counts[namespace] ?? 0 }
 
-    /// Of all entries and witnesses.
+    /// The total number of (entry, witness) pairs.
     var places: Int { byOwner.values.reduce(0) { $0 + $1.count } }
 
     private mutating func insert(_ entry: Entry, _ origin: CatalogOrigin) {
@@ -37,16 +38,16 @@ struct CatalogIndex {
 }
 
 extension Registry {
-    /// The entries that a source of a catalog brought and that a witness sees there, in the order of namespaces and
-    /// keys. The store is locked for one look, however many there are.
+    /// Returns the entries that `witness` sees in `source`, sorted by namespace and key. The lock is held only to take
+    /// a snapshot.
     package func entries(ownedBy witness: String, of source: String) -> [Entry] {
         locked { $0.core.catalogs.entries(ownedBy: CatalogOrigin.text(source, [witness])) }.elements
     }
 
-    /// A number that is another one after every change of an entry that any catalog brought.
+    /// A counter that changes whenever an entry from any source changes.
     package var catalogChanges: Int { locked { $0.core.catalogs.changes } }
 
-    /// Their number. O(1).
+    /// Returns the number of entries that `witness` sees in `source`. O(1).
     package func entryCount(ownedBy witness: String, of source: String) -> Int {
         locked { $0.core.catalogs.entries(ownedBy: CatalogOrigin.text(source, [witness])) }.count
     }

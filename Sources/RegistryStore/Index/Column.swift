@@ -1,4 +1,5 @@
-/// A growing column of values, in chunks: appending never copies what is there, and leaves at most one chunk unused.
+/// An append-only array stored in chunks. Appending never copies existing values, and at most one chunk is partly
+/// unused.
 struct Column<Value> {
     private static var chunkBits: Int { 10 }
     private var chunks: [[Value]] = []

@@ -1,4 +1,4 @@
-/// Entries of one namespace by key: the truth's own order.
+/// Orders a namespace's entries by key. This is the primary index.
 enum KeyOrder: TreeOrder {
     static func sortBytes(of element: Entry) -> SortBytes { SortBytes(element.key) }
 
@@ -9,21 +9,21 @@ enum KeyOrder: TreeOrder {
     static func digest(of element: Entry, at offset: Int) -> UInt64 { ByteOrder.digest(element.key, at: offset) }
 }
 
-/// The shown entries of one namespace by the id of the HTTP dialects.
+/// Orders a namespace's instances by instance ID.
 enum IDOrder: TreeOrder {
     static func sortBytes(of element: Entry) -> SortBytes { SortBytes(element.indexedID ?? "") }
 
     static func probe(_ id: String) -> [UInt8] { Array(id.utf8) }
 }
 
-/// The shown entries of one namespace by service, then by key.
+/// Orders a namespace's instances by service, then by key.
 enum ServiceOrder: TreeOrder {
     static func sortBytes(of element: Entry) -> SortBytes {
         SortBytes(element.indexedService ?? "", then: element.key)
     }
 
     static func compare(_ probe: [UInt8], with element: Entry, skipping skipped: Int) -> Int {
-        // Mostly the digests were of the whole service's name, and the zero octet behind it.
+        // Fast path: the prefix and digest that already matched usually cover the whole service name and its separator.
         let start = (element.indexedService ?? "").utf8.count + 1
         let known = skipped + 8
         let key = element.key
@@ -34,13 +34,13 @@ enum ServiceOrder: TreeOrder {
             probe.span.extracting(droppingFirst: known), key.span.extracting(droppingFirst: known - start))
     }
 
-    /// Before all keys of the service.
+    /// Returns a search key that sorts before all entries of the service.
     static func start(_ service: String) -> [UInt8] { Array(service.utf8) + [0] }
-    /// After all keys of the service.
+    /// Returns a search key that sorts after all entries of the service.
     static func end(_ service: String) -> [UInt8] { Array(service.utf8) + [1] }
 }
 
-/// The entries of one granted lease, by namespace and key: the order in which they are deleted with it.
+/// Orders entries by namespace and key. A granted lease's entries are deleted in this order.
 enum LeaseKeyOrder: TreeOrder {
     static func sortBytes(of element: Entry) -> SortBytes { SortBytes(element.namespace.text, then: element.key) }
 }

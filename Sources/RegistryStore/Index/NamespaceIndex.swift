@@ -1,21 +1,22 @@
 import Basics
 
-/// The entries of one namespace under their three orders. Every change costs O(log n).
+/// The entries of one namespace, indexed by key, by instance ID and by service. Every change costs O(log n).
 final class NamespaceIndex {
     let space: EntrySpace
     private(set) var byKey = OrderedTree<KeyOrder>()
     private(set) var byID = OrderedTree<IDOrder>()
     private(set) var byService = OrderedTree<ServiceOrder>()
-    /// Distinct service names.
+    /// The number of distinct service names.
     private(set) var serviceCount = 0
     /// The estimated size of all entries, in bytes.
     private(set) var entryBytes = 0
     private(set) var spellings = ServiceSpellings()
-    /// By id, those who would be shown under it if another one were not. Few ids have any.
+    /// For each contested ID, the entries that are waiting for it. Few IDs are contested.
     private var waiting: [[UInt8]: WaitingClaims] = [:]
-    /// Who wrote last is told by mod revisions, which the nodes of a mirror share, not by versions.
+    /// Whether competing claims are ranked by mod revision instead of by version. In a mirror, only revisions are the
+    /// same on all nodes.
     let ranksByRevision: Bool
-    /// Memory for what is looked for.
+    /// A reusable buffer for search keys.
     private var probe: [UInt8] = []
 
     init(namespace: Namespace, ranksByRevision: Bool = false) {
@@ -26,10 +27,10 @@ final class NamespaceIndex {
     var namespace: Namespace { space.namespace }
     var isEmpty: Bool { byKey.isEmpty }
 
-    /// Puts `current` in the place of `previous`; either may be nil. Both have the same key when both are given. The
-    /// id of `current` must be free or held by `previous`.
+    /// Replaces `previous` with `current`. Either may be nil; if both are given, they have the same key. The ID of
+    /// `current` must be free or held by `previous`.
     ///
-    /// - Parameter neighbour: an entry of this index that is probably of the same service.
+    /// - Parameter neighbour: An entry in this index that probably belongs to the same service.
     func replace(_ previous: Entry?, by current: Entry?, beside neighbour: Entry? = nil) {
         entryBytes += (current?.cost ?? 0) - (previous?.cost ?? 0)
         if let previous { stopWaiting(previous) }
@@ -50,22 +51,22 @@ final class NamespaceIndex {
         }
     }
 
-    /// Entries from which on two processors make the indexes sooner than one.
+    /// The number of entries from which building the indexes in parallel is faster.
     private static let longCount = 10_000
 
-    /// Entries that are on their way into an index, with its orders as they will be. Any thread can make it.
+    /// A copy of the three indexes to which entries are added in bulk. It can be built on any thread.
     struct Addition: Sendable {
-        /// Those whose ids others have as well: they are left out.
+        /// The entries that were left out because their IDs are contested.
         private(set) var contested: [Entry] = []
         fileprivate var byKey: OrderedTree<KeyOrder>
         fileprivate var byID: OrderedTree<IDOrder>
         fileprivate var byService: OrderedTree<ServiceOrder>
-        /// Services that have had no instance.
+        /// The services that had no instance before.
         fileprivate private(set) var newServices: [String] = []
         fileprivate private(set) var addedBytes = 0
 
-        /// For entries of new keys that are given in their order, each shown under the id that is its first choice, or
-        /// not at all. The index may not change meanwhile.
+        /// Adds entries with new keys, sorted by key. Each must have its preferred ID or not be an instance. The
+        /// original index must not change until the addition is applied.
         mutating func add(_ entries: [Entry]) {
             let isLong = entries.count >= longCount
             let shown = entries.filter(\.isVisibleInstance)
@@ -91,7 +92,8 @@ final class NamespaceIndex {
             byKey = keys.take()
         }
 
-        /// Those of entries in the order of their ids that are not alone with these.
+        /// Returns the entries whose ID is duplicated in `entries` or already in the index. `entries` must be sorted by
+        /// ID.
         private func contested(among entries: [Entry]) -> Set<ObjectIdentifier> {
             var contested: Set<ObjectIdentifier> = []
             for (entry, next) in zip(entries, entries.dropFirst()) where !IDOrder.isBefore(entry, next) {
@@ -106,7 +108,7 @@ final class NamespaceIndex {
         }
     }
 
-    /// To what is here now.
+    /// An empty bulk addition based on the current indexes.
     var addition: Addition { Addition(byKey: byKey, byID: byID, byService: byService) }
 
     func take(_ addition: Addition) {
@@ -116,11 +118,11 @@ final class NamespaceIndex {
         for service in addition.newServices { spellings.insert(service) }
     }
 
-    /// Takes out entries that are given in the order of their keys.
+    /// Removes entries, which must be sorted by key.
     func remove(all entries: [Entry]) {
         if !waiting.isEmpty { for entry in entries { stopWaiting(entry) } }
         byKey.remove(all: entries)
-        // Entries of many services lie side by side in the order of keys, mostly in that of services as well.
+        // Key order groups entries by service, and usually matches service order as well.
         var services: [String] = []
         var shownCount = 0
         var isInOrder = true
@@ -144,7 +146,7 @@ final class NamespaceIndex {
         }
     }
 
-    /// All orders as they are: who keeps them frees what is taken out later on.
+    /// A snapshot of all three trees. Holding it defers freeing the nodes that are removed later.
     var orders: any Sendable { (byKey, byID, byService) }
 
     private static func sharesPlaces(_ a: Entry, _ b: Entry) -> Bool {
@@ -176,10 +178,10 @@ final class NamespaceIndex {
         }
     }
 
-    /// Whether any entry would be shown under an id that another one has.
+    /// Whether any entry is waiting for an ID that another entry holds.
     var hasWaiting: Bool { !waiting.isEmpty }
 
-    /// Who gets an id when it is free.
+    /// Returns the entry that gets `id` next when it is freed.
     func firstWaiting(for id: String) -> Entry? {
         waiting.isEmpty ? nil : waiting[Array(id.utf8)]?.first
     }
@@ -194,7 +196,7 @@ final class NamespaceIndex {
         place(entry)
     }
 
-    /// Puts an entry where its id and its service are, or in the place of the one that is there.
+    /// Inserts an entry into the ID and service indexes, replacing any entry at the same position.
     private func place(_ entry: Entry) {
         IDOrder.sortBytes(of: entry).write(into: &probe)
         byID.insert(entry, probe: probe)
@@ -216,16 +218,16 @@ final class NamespaceIndex {
 
     private func hasInstance(of service: String) -> Bool { byService.hasInstance(of: service) }
 
-    /// The entry that is shown under this id.
+    /// Returns the entry with this instance ID.
     func find(id: String) -> Entry? {
         SortBytes(id).write(into: &probe)
         return byID.find(probe)
     }
 
-    /// Instances of a service. O(log n).
+    /// Returns the number of instances of a service. O(log n).
     func instanceCount(of service: String) -> Int { byService.instanceCount(of: service) }
 
-    /// An entry listed next to where an instance of `service` would be, whose texts a new entry may share.
+    /// Returns an entry adjacent to where an instance of `service` would sort, whose strings a new entry may share.
     func listedNeighbour(ofService service: String) -> Entry? {
         let probe = ServiceOrder.end(service)
         return byService.last(before: probe) ?? byService.first(atOrAfter: probe)
@@ -237,7 +239,7 @@ extension OrderedTree<ServiceOrder> {
         last(before: ServiceOrder.end(service)).map { ByteOrder.same($0.indexedService ?? "", service) } ?? false
     }
 
-    /// The entries of one service in key order, or of all in the order of services.
+    /// Returns the instances of one service in key order, or all instances in service order if `service` is nil.
     func instances(of service: String?) -> [Entry] {
         guard let service else { return elements }
         var result: [Entry] = []
@@ -249,12 +251,12 @@ extension OrderedTree<ServiceOrder> {
         return result
     }
 
-    /// Instances of a service. O(log n).
+    /// Returns the number of instances of a service. O(log n).
     func instanceCount(of service: String) -> Int {
         rank(ServiceOrder.end(service)) - rank(ServiceOrder.start(service))
     }
 
-    /// The service names in byte order, the first `limit` of them. O(services * log n).
+    /// Returns the first `limit` service names in byte order. O(services * log n).
     func serviceNames(limit: Int = .max) -> [String] {
         var result: [String] = []
         var next = first(atOrAfter: [])

@@ -1,5 +1,5 @@
 extension OrderedTree {
-    /// What is wrong with the tree, nil when nothing is. O(n); for tests.
+    /// Returns a description of the first violated invariant, or nil if there is none. O(n). For tests.
     func checkInvariants() -> String? {
         var leafDepth: Int?
         return check(root.content, depth: 0, leafDepth: &leafDepth)

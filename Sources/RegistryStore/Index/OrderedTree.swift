@@ -1,19 +1,19 @@
-/// An ordered set of object references: a B+tree with subtree counts.
+/// An ordered set of object references, implemented as a copy-on-write B+tree with subtree counts.
 ///
-/// Insert, remove, find and rank cost O(log n) comparisons; a walk costs O(log n) and one step per element. What is
-/// asked for, a probe, is the joined bytes of an element (`SortBytes.joined`) or any other bytes. A node holds up to 64
-/// references, so that an element costs about 25 bytes. Splitting at the right end leaves the left node nearly full,
-/// since keys often come in order.
+/// Insert, remove, find and rank take O(log n) comparisons; iteration takes O(log n) plus one step per element. Lookups
+/// use a *probe*, a search key that is an element's `SortBytes.joined` or any other bytes. A node holds up to 64
+/// references, so an element costs about 25 bytes. Keys often arrive in order, so a split at the right end leaves the
+/// left node nearly full.
 ///
-/// A copy costs nothing and stays as it is: it is how the store is read while others write. The next change of either
-/// copies the nodes on its way, about four.
+/// A copy is an O(1) snapshot, which is how the store is read concurrently with writes. The next change to either tree
+/// copies the nodes on its path, about four.
 struct OrderedTree<Order: TreeOrder>: Sendable {
     typealias Element = Order.Element
     private(set) var root = TreeNode<Order>(NodeContent())
 
     init() {}
 
-    /// A tree over nodes of one level, as `TreeNode.row` makes them.
+    /// Builds a tree on top of one level of nodes, as returned by `TreeNode.row`.
     init(over row: [TreeNode<Order>]) {
         var row = row
         while row.count > 1 { row = TreeNode.row(over: row) }
@@ -38,16 +38,16 @@ struct OrderedTree<Order: TreeOrder>: Sendable {
     /// The element equal to the probe.
     func find(_ probe: [UInt8]) -> Element? { root.content.find(probe) }
 
-    /// The element equal to the probe; when there is none, one that would lie beside it.
+    /// Returns the element equal to the probe or, if there is none, an adjacent element.
     func nearest(to probe: [UInt8]) -> Element? { root.content.nearest(to: probe) }
 
-    /// Puts an element in; gives back the equal one that it replaced.
+    /// Inserts an element and returns the equal element that it replaced, if any.
     @discardableResult
     mutating func insert(_ element: Element) -> Element? {
         insert(element, probe: Order.sortBytes(of: element).joined)
     }
 
-    /// The same where the joined bytes of the element are there already.
+    /// Like `insert(_:)`, for a caller that already has the element's joined sort bytes.
     @discardableResult
     mutating func insert(_ element: Element, probe: [UInt8]) -> Element? {
         own()
@@ -59,7 +59,7 @@ struct OrderedTree<Order: TreeOrder>: Sendable {
         return replaced
     }
 
-    /// Takes the element equal to the probe out.
+    /// Removes and returns the element equal to the probe.
     @discardableResult
     mutating func remove(_ probe: [UInt8]) -> Element? {
         own()
@@ -88,7 +88,8 @@ struct OrderedTree<Order: TreeOrder>: Sendable {
     /// The last element before the probe.
     func last(before probe: [UInt8]) -> Element? { root.content.last(before: probe) }
 
-    /// Walks in order from the first element at or after the probe (nil: from the start) until `body` gives false.
+    /// Visits elements in order until `body` returns false, starting at the first element at or after the probe, or at
+    /// the beginning if it is nil.
     func forEach(from probe: [UInt8]? = nil, _ body: (Element) -> Bool) {
         if let probe {
             _ = root.forEach(from: probe, body)

@@ -1,4 +1,4 @@
-/// A list of slots: its ends. The links between are in `SlotLinks`.
+/// The head and tail of a linked list of slots. The links are stored in `SlotLinks`.
 struct SlotList {
     fileprivate(set) var first = SlotLinks.none
     fileprivate(set) var last = SlotLinks.none
@@ -6,10 +6,10 @@ struct SlotList {
     var isEmpty: Bool { first == SlotLinks.none }
 }
 
-/// Doubly linked lists of slots in two columns, eight bytes per slot: any slot leaves its list in O(1). A slot is in
-/// one list at most.
+/// The links of doubly linked lists of slots, stored in two columns at eight bytes per slot. A slot is in at most one
+/// list and can be removed in O(1).
 struct SlotLinks {
-    /// No slot.
+    /// The null link.
     static let none = UInt32.max
 
     private var next = Column<UInt32>()
@@ -17,7 +17,7 @@ struct SlotLinks {
 
     var count: Int { next.count }
 
-    /// Makes room for one more slot, which is in no list.
+    /// Adds a slot that is not in any list.
     mutating func grow() {
         next.append(Self.none)
         previous.append(Self.none)
@@ -33,7 +33,7 @@ struct SlotLinks {
         list.last = slot
     }
 
-    /// Takes a slot out of the list that it is in.
+    /// Removes a slot from `list`, which must contain it.
     mutating func remove(_ slot: UInt32, from list: inout SlotList) {
         let after = next[Int(slot)]
         let before = previous[Int(slot)]
@@ -41,7 +41,7 @@ struct SlotLinks {
         if before == Self.none { list.first = after } else { next[Int(before)] = after }
     }
 
-    /// Takes the first slot out of a list; nil when it is empty.
+    /// Removes and returns the first slot of a list, or nil if it is empty.
     mutating func popFirst(_ list: inout SlotList) -> UInt32? {
         let slot = list.first
         guard slot != Self.none else { return nil }

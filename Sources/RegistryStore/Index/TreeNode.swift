@@ -1,33 +1,37 @@
-/// A node of an `OrderedTree`: a leaf holds elements, an inner node its children and the smallest element of each.
+/// A node of an `OrderedTree`. A leaf holds elements; an inner node holds its children and the smallest element of
+/// each.
 ///
-/// Beside each element lie eight of its bytes, those after the prefix that all elements of the node share. A search
-/// compares these numbers and looks at the elements themselves, which are scattered over the memory, only where they
-/// are equal: that keeps the cost of a write from growing with the number of entries as caches become too small.
+/// For each element the node stores a *digest*: the eight bytes after the prefix that all its elements share. A search
+/// compares digests and dereferences an element only on a tie. This avoids cache misses, which would otherwise make
+/// writes slower as the store outgrows the CPU caches.
 ///
-/// Invariants (`OrderedTree.checkInvariants` in tests): elements ascend; `elements[i]` of an inner node is the smallest
-/// of `children[i]`; all leaves are at one depth; no node but the root has fewer than `countMin` elements or more than
-/// `countMax`; `total` counts the leaves' elements below; all elements start with `prefix`; `digests[i]` are the bytes
-/// of `elements[i]` that follow it.
+/// Invariants (checked in tests by `OrderedTree.checkInvariants`):
+/// - Elements are in ascending order.
+/// - In an inner node, `elements[i]` is the smallest element of `children[i]`.
+/// - All leaves are at the same depth.
+/// - Every node except the root has between `countMin` and `countMax` elements.
+/// - `total` is the number of elements in the leaves below.
+/// - All elements start with `prefix`, and `digests[i]` holds the bytes of `elements[i]` that follow it.
 ///
-/// Copies of a tree share nodes. So a node is changed only by who holds the one reference to it, as the storage of an
-/// array is: whoever changes a child asks for it with `own` first.
+/// Copies of a tree share nodes, so a node may be mutated only while it is uniquely referenced, like an array's
+/// storage. Call `own` before mutating a child.
 // SAFETY: `@unchecked Sendable`: elements are Sendable, and a node that two trees can reach is never written.
 final class TreeNode<Order: TreeOrder>: @unchecked Sendable {
-    /// A value, so that the rule of exclusive access is checked once for each call and not for each array.
+    /// A struct, so that exclusive access is checked once per call instead of once per array.
     fileprivate(set) var content: NodeContent<Order>
 
     init(_ content: consuming NodeContent<Order>) { self.content = content }
 
-    /// The same that nobody else has.
+    /// Returns a uniquely referenced shallow copy.
     func copy() -> TreeNode { TreeNode(content.copy()) }
 
-    /// Puts an element in whose joined bytes are `probe`. Gives the equal one that it replaced, and a new right
-    /// neighbour of this node when it had to be split.
+    /// Inserts an element whose joined sort bytes are `probe`. Returns the equal element that it replaced, and the new
+    /// right sibling if this node was split.
     func insert(_ element: Order.Element, _ probe: [UInt8]) -> (replaced: Order.Element?, split: TreeNode?) {
         content.insert(element, probe)
     }
 
-    /// Takes the element equal to the probe out.
+    /// Removes and returns the element equal to the probe.
     func remove(_ probe: [UInt8]) -> Order.Element? { content.remove(probe) }
 
     func forEach(from probe: [UInt8], _ body: (Order.Element) -> Bool) -> Bool {
@@ -37,7 +41,8 @@ final class TreeNode<Order: TreeOrder>: @unchecked Sendable {
     func forEach(_ body: (Order.Element) -> Bool) -> Bool { content.forEach(body) }
 }
 
-/// What a `TreeNode` holds. Not to be copied by chance: each look at a node would count four references up and down.
+/// The contents of a `TreeNode`. Noncopyable, because an implicit copy would retain and release four arrays on every
+/// access.
 struct NodeContent<Order: TreeOrder>: ~Copyable {
     typealias Node = TreeNode<Order>
 
@@ -51,14 +56,14 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     private(set) var prefix: [UInt8] = []
     private(set) var digests: [UInt64] = []
 
-    /// An empty leaf.
+    /// Creates an empty leaf.
     init() {
         elements = []
         children = []
         total = 0
     }
 
-    /// A leaf when `children` is empty.
+    /// Creates an inner node, or a leaf if `children` is empty.
     init(elements: [Order.Element], children: [Node]) {
         self.elements = elements
         self.children = children
@@ -75,21 +80,21 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
 
     var isLeaf: Bool { children.isEmpty }
 
-    /// Makes a child one that no other tree has, so that it may be changed.
+    /// Makes a child uniquely referenced, so that it can be mutated.
     private mutating func own(_ position: Int) {
         if !isKnownUniquelyReferenced(&children[position]) { children[position] = children[position].copy() }
     }
 
-    /// Where a probe belongs in a node.
+    /// The position of a probe within a node.
     struct Place {
-        /// The first element at or after the probe.
+        /// The index of the first element at or after the probe.
         var index: Int
-        /// Whether it equals the probe.
+        /// Whether that element equals the probe.
         var isFound: Bool
         /// Whether the probe starts with the node's prefix.
         var sharesPrefix: Bool
 
-        /// The child that may hold the probe; nil when it comes before all.
+        /// The index of the child that may contain the probe, or nil if the probe sorts before all children.
         var child: Int? { isFound ? index : index > 0 ? index - 1 : nil }
     }
 
@@ -117,12 +122,12 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
 
     func find(_ probe: [UInt8]) -> Order.Element? {
         let place = search(probe)
-        // What an inner node has is in the leaf below as well.
+        // An inner node's elements are also in its leaves, so there is no need to descend.
         if place.isFound { return elements[place.index] }
         return isLeaf || place.index == 0 ? nil : children[place.index - 1].content.find(probe)
     }
 
-    /// The element equal to the probe; when there is none, one that would lie beside it.
+    /// Returns the element equal to the probe or, if there is none, an adjacent element.
     func nearest(to probe: [UInt8]) -> Order.Element? {
         let place = search(probe)
         if place.isFound { return elements[place.index] }
@@ -142,19 +147,19 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
     func last(before probe: [UInt8]) -> Order.Element? {
         let index = search(probe).index
         if index == 0 { return nil }
-        // The element before `index` starts the child that holds the answer, since it is before the probe.
+        // The element at `index - 1` is before the probe, so the child that starts with it contains the result.
         return isLeaf ? elements[index - 1] : children[index - 1].content.last(before: probe)
     }
 
     // MARK: Elements with their digests
 
-    /// Finds the shared prefix and the digests again. O(elements); after a node's ends have changed.
+    /// Recomputes the shared prefix and the digests after the node's first or last element has changed. O(elements).
     ///
-    /// - Parameter hasDigests: whether there are digests behind a prefix that all elements have, which stay when it is
-    ///   the longest one.
+    /// - Parameter hasDigests: Whether the current prefix and digests are valid for all elements. They are then reused
+    ///   unless the prefix can be extended.
     private mutating func summarise(hasDigests: Bool = false) {
         var shared = prefix[..<0]
-        // One element alone would be all prefix; none has none.
+        // With fewer than two elements, use no prefix: a single element would be all prefix.
         if let first = elements.first, let last = elements.last, elements.count > 1 {
             let low = Order.sortBytes(of: first).joined
             let high = Order.sortBytes(of: last).joined
@@ -171,11 +176,11 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         elements.insert(element, at: place.index)
         guard place.sharesPrefix else { return summarise() }
         digests.insert(ByteOrder.digest(probe, at: prefix.count), at: place.index)
-        // A node that grows from one element starts without a prefix and must find it; powers of two do.
+        // A node that grows from one element starts without a prefix, so recompute it at each power of two.
         if elements.count & (elements.count - 1) == 0 { summarise(hasDigests: true) }
     }
 
-    /// Makes `elements[position]` the smallest of its child again.
+    /// Updates `elements[position]` to the smallest element of its child.
     private mutating func refreshSmallest(_ position: Int) {
         let smallest = children[position].content.elements[0]
         if smallest === elements[position] { return }
@@ -224,7 +229,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         return cut(at: isAppend ? elements.count - Self.countMin : elements.count / 2)
     }
 
-    /// Keeps the first `count` elements and gives the rest as a new node.
+    /// Splits the node, retaining the first `count` elements and returning the rest as a new node.
     private mutating func cut(at count: Int) -> Node {
         var rest = NodeContent()
         rest.prefix = prefix
@@ -247,7 +252,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
 
     // MARK: Removal
 
-    /// A leaf with those of its elements that stay, which are not looked at again.
+    /// Returns a leaf with the elements for which `stays` is true, reusing their digests.
     func filter(_ stays: (Order.Element) -> Bool) -> NodeContent {
         var rest = NodeContent()
         rest.prefix = prefix
@@ -277,8 +282,8 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         return removed
     }
 
-    /// Joins a child that has become small with a neighbour, or shares their elements evenly. An inner node has two
-    /// children at least, the root included.
+    /// Merges an underfull child with a sibling, or redistributes their elements evenly. Every inner node, including
+    /// the root, has at least two children.
     private mutating func refill(_ position: Int) {
         let at = position > 0 ? position - 1 : 0
         own(at)
@@ -292,7 +297,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         }
     }
 
-    /// Takes over what the right neighbour holds, and gives half of it all back when that is much.
+    /// Appends the right sibling's contents. If the result is too full, splits it and returns the right half.
     private mutating func join(_ right: borrowing NodeContent) -> Node? {
         elements += right.elements
         children += right.children
@@ -301,9 +306,9 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         return elements.count > Self.countMax * 3 / 4 ? cut(at: elements.count / 2) : nil
     }
 
-    // MARK: Walking
+    // MARK: Iteration
 
-    /// False when `body` gave false.
+    /// Returns false if `body` stopped the iteration.
     func forEach(from probe: [UInt8], _ body: (Order.Element) -> Bool) -> Bool {
         let place = search(probe)
         if isLeaf {
@@ -316,7 +321,7 @@ struct NodeContent<Order: TreeOrder>: ~Copyable {
         return true
     }
 
-    /// False when `body` gave false.
+    /// Returns false if `body` stopped the iteration.
     func forEach(_ body: (Order.Element) -> Bool) -> Bool {
         if isLeaf {
             for element in elements where !body(element) { return false }

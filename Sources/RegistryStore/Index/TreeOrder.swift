@@ -1,12 +1,12 @@
-/// How the elements of an `OrderedTree` are ordered: by bytes.
+/// Defines the bytewise order of an `OrderedTree`'s elements.
 protocol TreeOrder {
     associatedtype Element: AnyObject & Sendable
-    /// The bytes of an element. They never change while the element is in a tree.
+    /// Returns an element's sort key, which must not change while the element is in a tree.
     static func sortBytes(of element: Element) -> SortBytes
-    /// Compares a probe with the bytes of an element, of which the first `skipped` and the digests behind them are
-    /// known to be equal.
+    /// Compares a probe with an element's sort key, given that their first `skipped` bytes and the digests after them
+    /// are equal.
     static func compare(_ probe: [UInt8], with element: Element, skipping skipped: Int) -> Int
-    /// `SortBytes.digest` of an element.
+    /// Returns the `SortBytes.digest` of an element's sort key.
     static func digest(of element: Element, at offset: Int) -> UInt64
 }
 
@@ -28,7 +28,7 @@ extension TreeOrder {
         }
     }
 
-    /// How many bytes all elements begin with; 0 for those that begin with texts.
+    /// Returns the length of the prefix that all elements share, or 0 if their sort keys start with a string.
     private static func sharedCount(_ elements: [Element]) -> Int {
         guard let first = elements.first.map(sortBytes), first.head == nil, let bytes = first.tail else { return 0 }
         var shared = bytes.count
@@ -42,13 +42,13 @@ extension TreeOrder {
         return shared
     }
 
-    /// Elements in this order.
+    /// Returns the elements sorted in this order.
     static func sorted(_ elements: [Element]) -> [Element] { sort(elements).sorted }
 
-    /// Elements in this order, and whether any two of them are equal.
+    /// Returns the elements sorted in this order, and whether any two are equal.
     static func sort(_ elements: [Element]) -> (sorted: [Element], hasEqual: Bool) {
         if isSorted(elements) { return (elements, false) }
-        // Most are told apart by the first bytes that they do not all have, which are then at hand.
+        // Sort by the digest after the shared prefix, which distinguishes most elements without dereferencing them.
         let shared = sharedCount(elements)
         let rows = elements.map { (digest: digest(of: $0, at: shared), element: $0) }
             .sorted { $0.digest != $1.digest ? $0.digest < $1.digest : isBefore($0.element, $1.element) }
@@ -59,8 +59,10 @@ extension TreeOrder {
     }
 }
 
-/// The bytes by which an element is ordered: a text, a byte string, or a text without zero octets, a zero octet, and a
-/// byte string, which orders by the text first.
+/// An element's sort key: a string, a byte array, or both.
+///
+/// With both, the key is the string (which must not contain a zero byte), a zero byte and the array, so it sorts by the
+/// string first.
 struct SortBytes {
     let head: String?
     let tail: [UInt8]?
@@ -80,7 +82,7 @@ struct SortBytes {
         tail = bytes
     }
 
-    /// All bytes in one array; allocates unless there is only a byte string.
+    /// The sort key as one array. Allocates unless the key is only a byte array.
     var joined: [UInt8] {
         guard let head else { return tail ?? [] }
         guard let tail else { return Array(head.utf8) }
@@ -90,7 +92,7 @@ struct SortBytes {
         return bytes
     }
 
-    /// Puts all bytes in the place of those that an array has, whose memory they take.
+    /// Replaces the contents of `bytes` with the sort key, reusing its capacity.
     func write(into bytes: inout [UInt8]) {
         bytes.removeAll(keepingCapacity: true)
         if let head { bytes.append(contentsOf: head.utf8) }
@@ -98,7 +100,7 @@ struct SortBytes {
         if let tail { bytes.append(contentsOf: tail) }
     }
 
-    /// Compares a probe with these bytes, of which the first `skipped` are known to be equal.
+    /// Compares a probe with this sort key, given that their first `skipped` bytes are equal.
     func compare(probe: [UInt8], skipping skipped: Int) -> Int {
         guard let head else {
             let bytes = tail ?? []
@@ -118,7 +120,7 @@ struct SortBytes {
             skipping: max(0, skipped - headCount - 1))
     }
 
-    /// Whether these bytes come before others of the same form.
+    /// Returns whether this sorts before another sort key of the same shape.
     func isBefore(_ other: SortBytes) -> Bool {
         if let head, let otherHead = other.head {
             let order = ByteOrder.compare(head, otherHead)
@@ -127,13 +129,13 @@ struct SortBytes {
         return ByteOrder.compare(tail ?? [], other.tail ?? []) < 0
     }
 
-    /// Eight bytes from an offset as a number in the order of the bytes; missing ones count as 0.
+    /// Returns the eight bytes at `offset` as a big-endian integer, padded with zeros.
     func digest(at offset: Int) -> UInt64 {
         guard let head else { return ByteOrder.digest(tail ?? [], at: offset) }
         let headCount = head.utf8.count
         guard offset <= headCount else { return ByteOrder.digest(tail ?? [], at: offset - headCount - 1) }
         let digest = ByteOrder.digest(head.utf8Span.span, at: offset)
-        // Of the tail as many bytes as are left behind the head and the zero octet.
+        // Fill the bytes that remain after the head and its separator from the tail.
         let missing = offset + 7 - headCount
         guard missing > 0, let tail else { return digest }
         return digest | ByteOrder.digest(tail, at: 0) >> UInt64(8 * (8 - missing))
@@ -141,7 +143,7 @@ struct SortBytes {
 }
 
 extension ByteOrder {
-    /// Compares what follows the first `skipped` bytes, which both have if either has them.
+    /// Compares the bytes after the first `skipped`, which must be equal in both.
     static func compare(_ a: Span<UInt8>, _ b: Span<UInt8>, skipping skipped: Int) -> Int {
         compare(a.extracting(droppingFirst: skipped), b.extracting(droppingFirst: skipped))
     }

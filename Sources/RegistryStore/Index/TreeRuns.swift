@@ -1,12 +1,11 @@
-/// Changes of many elements that lie close together: one walk through the tree instead of one for each.
+/// Bulk operations on runs of nearby elements, using one tree traversal instead of one per element.
 ///
-/// The nodes that hold a part of such a run are made anew and all others are kept, so copies of the tree stay as they
-/// are.
+/// Nodes that hold part of the run are rebuilt and all others are reused, so snapshots of the tree are unaffected.
 extension OrderedTree {
-    /// A tree of elements that are given in its order, no two of them equal.
+    /// Builds a tree from sorted, distinct elements.
     init(sorted elements: [Element]) { self.init(over: TreeNode.row(of: elements)) }
 
-    /// Takes out elements that are all in the tree, given in its order.
+    /// Removes sorted elements, which must all be in the tree.
     mutating func remove(all run: [Element]) {
         guard isClose(run) else {
             for element in run { remove(Order.sortBytes(of: element).joined) }
@@ -23,9 +22,9 @@ extension OrderedTree {
             })
     }
 
-    /// Takes out elements that are all in the tree, given in any order.
+    /// Removes elements given in any order, which must all be in the tree.
     mutating func remove(scattered elements: [Element]) {
-        // Looking at all elements costs less than looking for some only where these are many.
+        // A full scan beats individual lookups only if a large share of the elements is removed.
         guard elements.count >= NodeContent<Order>.countMin, count < 8 * elements.count else {
             for element in elements { remove(Order.sortBytes(of: element).joined) }
             return
@@ -34,7 +33,7 @@ extension OrderedTree {
         self = OrderedTree(over: root.row(of: { !gone.contains(ObjectIdentifier($0)) }))
     }
 
-    /// Puts in elements that are given in the tree's order, no two of them equal. Gives back those that they replaced.
+    /// Inserts sorted, distinct elements and returns the elements that they replaced.
     mutating func insert(all run: [Element]) -> [Element] {
         if isEmpty {
             self = OrderedTree(sorted: run)
@@ -62,15 +61,15 @@ extension OrderedTree {
         return replaced
     }
 
-    /// The same with elements that are given in its order, no two of them equal.
+    /// Returns a copy of the tree with sorted, distinct elements inserted.
     func with(all run: [Element]) -> OrderedTree {
         var tree = self
         _ = tree.insert(all: run)
         return tree
     }
 
-    /// Whether so few other elements lie among those of the run that making all their nodes anew costs less than
-    /// changing each by itself.
+    /// Returns whether the run is dense enough that rebuilding its nodes is cheaper than changing each element
+    /// individually.
     private func isClose(_ run: [Element]) -> Bool {
         guard run.count >= NodeContent<Order>.countMin, let first = run.first, let last = run.last else { return false }
         let span = rank(Order.sortBytes(of: last).joined) - rank(Order.sortBytes(of: first).joined)
@@ -79,10 +78,11 @@ extension OrderedTree {
 }
 
 extension TreeNode {
-    /// The nodes that stand in this one's place when each leaf has given way to what `change` makes of it and its part
-    /// of the run. When there are several, none has fewer than `countMin` elements.
+    /// Returns the nodes that replace this one after `change` is applied to each leaf and its part of the run. If there
+    /// are several, each has at least `countMin` elements.
     ///
-    /// - Parameter isRemoval: whether the elements of the run are here and go: nodes with no others go unseen.
+    /// - Parameter isRemoval: Whether the run is being removed. A subtree that holds nothing else is then dropped
+    ///   without being visited.
     fileprivate func row(
         after run: ArraySlice<Order.Element>, isRemoval: Bool = false,
         _ change: (_ leaf: TreeNode, _ run: ArraySlice<Order.Element>) -> [TreeNode]
@@ -105,7 +105,7 @@ extension TreeNode {
         return Self.row(over: children)
     }
 
-    /// The nodes that stand in this one's place when only some elements stay.
+    /// Returns the nodes that replace this one when only the elements matching `stays` are retained.
     fileprivate func row(of stays: (Order.Element) -> Bool) -> [TreeNode] {
         guard !content.isLeaf else {
             let rest = content.filter(stays)
@@ -116,7 +116,7 @@ extension TreeNode {
         return Self.row(over: children)
     }
 
-    /// Becomes the last of a row of nodes; together with the one before when either is small.
+    /// Appends this node to `row`, merging it with the previous node if either is underfull.
     private func join(_ row: inout [TreeNode]) {
         let countMin = NodeContent<Order>.countMin
         guard let last = row.last, min(last.content.elements.count, content.elements.count) < countMin else {
@@ -132,12 +132,12 @@ extension TreeNode {
         row += Self.row(over: children)
     }
 
-    /// Leaves for some elements.
+    /// Builds the leaves for sorted elements.
     fileprivate static func row(of elements: [Order.Element]) -> [TreeNode] {
         parts(elements.count).map { TreeNode(NodeContent(elements: Array(elements[$0]), children: [])) }
     }
 
-    /// Inner nodes for some nodes.
+    /// Builds the parent nodes for a level of nodes.
     static func row(over children: [TreeNode]) -> [TreeNode] {
         parts(children.count).map { part in
             TreeNode(
@@ -146,7 +146,7 @@ extension TreeNode {
         }
     }
 
-    /// Divides a number of places among as few nodes as leaves each some room.
+    /// Divides `count` items among as few nodes as possible while leaving each room to grow.
     private static func parts(_ count: Int) -> [Range<Int>] {
         let countMax = NodeContent<Order>.countMax
         guard count > countMax else { return count == 0 ? [] : [0..<count] }
@@ -155,7 +155,7 @@ extension TreeNode {
         return (0..<parts).map { $0 * count / parts..<($0 + 1) * count / parts }
     }
 
-    /// The part of an ascending run that comes before an element.
+    /// Returns the prefix of a sorted run that comes before `element`.
     fileprivate static func part(
         of run: ArraySlice<Order.Element>, before element: Order.Element
     ) -> ArraySlice<Order.Element> {

@@ -1,7 +1,7 @@
-/// An entry that would be shown under an id which another one has.
+/// An entry that is waiting for an instance ID held by another entry.
 final class WaitingClaim: Sendable {
     let entry: Entry
-    /// Before that of who comes later.
+    /// The sort key. Entries with lower keys get the ID first.
     let order: [UInt8]
 
     init(entry: Entry, order: [UInt8]) {
@@ -10,7 +10,7 @@ final class WaitingClaim: Sendable {
     }
 }
 
-/// Those who wait for one id, in the order in which they get it.
+/// The entries waiting for one instance ID, in the order in which they would get it.
 final class WaitingClaims {
     private var tree = OrderedTree<WaitingClaimOrder>()
 
@@ -25,7 +25,7 @@ enum WaitingClaimOrder: TreeOrder {
 }
 
 extension NamespaceIndex {
-    /// By what an entry is compared with others that claim its id: less for those written later.
+    /// Returns the sort key that ranks an entry among the claimants of an ID. More recently written entries sort first.
     func claimOrder(key: [UInt8], version: Version, modRevision: Int64) -> [UInt8] {
         let numbers =
             ranksByRevision
@@ -35,11 +35,11 @@ extension NamespaceIndex {
         } + key
     }
 
-    /// Whether an entry may have an id: nobody else has it, or who does comes after this one.
+    /// Returns whether an entry may take an ID, because the ID is free or its holder ranks lower.
     ///
     /// - Parameters:
-    ///   - isClaim: whether its value names the id; what a key alone makes comes after all claims.
-    ///   - order: `claimOrder`.
+    ///   - isClaim: Whether the entry's value claims the ID. Claims outrank IDs derived from keys.
+    ///   - order: The entry's `claimOrder`.
     func mayTake(_ id: String, isClaim: Bool, _ order: [UInt8], key: [UInt8]) -> Bool {
         guard let holder = find(id: id), holder.key != key else { return true }
         let claims = holder.claims(id)
@@ -48,6 +48,6 @@ extension NamespaceIndex {
         return ByteOrder.compare(order, other) < 0
     }
 
-    /// What a waiting entry is found by: claims come first.
+    /// Returns the sort key of a waiting entry. Claims sort first.
     static func waitingOrder(isClaim: Bool, _ order: [UInt8]) -> [UInt8] { [isClaim ? 0 : 1] + order }
 }

@@ -1,10 +1,10 @@
-/// The revisions of an entry, as etcd shows them.
+/// The revisions of an entry, as etcd reports them.
 package struct EntryRevisions: Hashable, Sendable {
-    /// Of the first put since the key was last absent.
+    /// The revision of the put that most recently created the key.
     package var created: Int64
-    /// Of the last put.
+    /// The revision of the last put.
     package var modified: Int64
-    /// Puts since creation, from 1.
+    /// The number of puts since the key was created, starting at 1.
     package var puts: Int64
 
     package init(created: Int64, modified: Int64, puts: Int64) {
@@ -17,14 +17,14 @@ package struct EntryRevisions: Hashable, Sendable {
         self.init(created: entry.createRevision, modified: entry.modRevision, puts: entry.putCount)
     }
 
-    /// Of a key that is put for the first time.
+    /// Creates the revisions of a newly created key.
     init(firstPutAt revision: Int64) { self.init(created: revision, modified: revision, puts: 1) }
 }
 
-/// A change as it is kept over restarts: what it takes to get back from the entry after it to the one before it.
+/// A persisted change, holding what is needed to reconstruct the previous entry from the next one.
 ///
-/// The entries that are there now are kept already, so that a history read backwards needs no value but those that were
-/// replaced or removed.
+/// The current entries are persisted separately and the history is read backwards, so only replaced or removed values
+/// need to be stored.
 package struct KeptChange: Hashable, Sendable {
     /// The entry before a change.
     package struct Before: Hashable, Sendable {
@@ -45,9 +45,9 @@ package struct KeptChange: Hashable, Sendable {
     package var kind: OperationKind
     package var contentChanged: Bool
     package var isRenewal: Bool
-    /// Nil when the key was absent.
+    /// Nil if the key did not exist before.
     package var before: Before?
-    /// Nil when the key is gone.
+    /// Nil if the change removed the key.
     package var after: EntryRevisions?
 
     package init(
@@ -77,7 +77,7 @@ package struct KeptChange: Hashable, Sendable {
     }
 }
 
-/// The changes of one revision.
+/// The persisted changes of one revision.
 package struct KeptBatch: Hashable, Sendable {
     package var revision: Int64
     package var changes: [KeptChange]
@@ -87,20 +87,20 @@ package struct KeptBatch: Hashable, Sendable {
         self.changes = changes
     }
 
-    /// Entries that are only shown under another id are left out: that follows from the others.
+    /// Omits ID reassignments, which can be derived from the other changes.
     package init(_ batch: ChangeBatch) {
         self.init(revision: batch.revision, changes: batch.changes.filter { !$0.isReshown }.map { KeptChange($0) })
     }
 }
 
-/// How a registry came to be what it is, as far as that is kept.
+/// The persisted change history of a registry.
 package struct KeptHistory: Hashable, Sendable {
     /// The last revision.
     package var revision: Int64
     package var stretches: [RevisionStretch]
-    /// All changes after this revision are here.
+    /// The history contains every change after this revision.
     package var compacted: Int64
-    /// In order.
+    /// The batches, oldest first.
     package var batches: [KeptBatch]
 
     package init(revision: Int64, stretches: [RevisionStretch], compacted: Int64, batches: [KeptBatch]) {
@@ -117,13 +117,15 @@ extension StoreCore {
         let key: [UInt8]
     }
 
-    /// Puts the changes of an earlier process into the feed, read backwards from the entries that there are. What does
-    /// not lead to them, as after an entry that found no room, ends the history there.
+    /// Restores the change feed from persisted history, by undoing changes backwards from the current entries.
+    ///
+    /// The history is truncated at the first change that does not match, as when an entry could not be restored because
+    /// of a limit.
     mutating func remember(_ history: KeptHistory) {
         var states: [Place: Entry?] = [:]
         states.reserveCapacity(history.batches.reduce(0) { $0 + $1.changes.count })
         var batches: [ChangeBatch] = []
-        // Nothing happened at the first revision of a stretch: who names it has missed nothing.
+        // Nothing changed at the first revision of a stretch, so a watch that starts there misses nothing.
         let isEmpty = history.stretches.contains { $0.first == history.compacted }
         var through = isEmpty ? history.compacted - 1 : history.compacted
         reading: for batch in history.batches.reversed() {
@@ -147,7 +149,7 @@ extension StoreCore {
 
     private func change(_ kept: KeptChange, after: Entry?, at revision: Int64) -> Change {
         let previous = kept.before.map { entry(before: kept, $0, after) }
-        // What a version says to other nodes is of no use any more: these only tell writes apart.
+        // Historical versions are never replicated. These placeholders only need to distinguish writes.
         return Change(
             kind: kept.kind, previous: previous, current: after, contentChanged: kept.contentChanged,
             version: after?.version ?? Version(hlc: UInt64(max(revision, 0)), kind: kept.kind, origin: 0, sequence: 0),

@@ -1,13 +1,13 @@
-/// A lease as it is kept over restarts. What is left of it is not kept: who comes back counts its whole length anew.
+/// A persisted lease. The remaining time is not stored: after a restart the lease gets its full duration.
 package struct KeptLease: Hashable, Sendable {
     package var id: LeaseID
     package var milliseconds: Int64
-    /// Granted by itself, and may own many keys.
+    /// Whether it is a granted (etcd v3) lease, which may have many keys.
     package var isShared: Bool
     package var isSuspended: Bool
-    /// The node that counts it; nil for the node that keeps it.
+    /// The name of the owner node, or nil if the persisting node owns it.
     package var home: String?
-    /// Of a granted one: the tenant's registrations.
+    /// For a granted lease, its tenant's registrations namespace.
     package var namespace: Namespace
 
     package init(
@@ -23,21 +23,21 @@ package struct KeptLease: Hashable, Sendable {
     }
 }
 
-/// Finds out what values mean, for many entries: a copy of it costs next to nothing.
+/// A boxed `ValueReader`, which is cheap to pass along for each of many entries.
 package final class SharedReader: Sendable {
     let reader: ValueReader
 
     package init(_ reader: ValueReader) { self.reader = reader }
 }
 
-/// An entry as it is kept over restarts.
+/// A persisted entry.
 ///
-/// It is made by who reads it, on any thread, so that a store takes it over as it is unless something else is so here.
-/// There may be millions, and each of their copies counts a reference: so few fields have one.
+/// The thread that reads it from disk builds the `Entry`, so the store can usually adopt it unchanged. There may be
+/// millions and every copy retains each reference, so the struct has few reference fields.
 package struct KeptEntry: Hashable, Sendable {
-    /// In the slot that a lease of its own had.
+    /// The entry. If it has a single-entry lease, its slot is the one that the lease had before the restart.
     private(set) var entry: Entry
-    /// Of a lease of its own.
+    /// The ID and duration of the single-entry lease, if any.
     private let leaseNumber: Int64
     private let leaseLength: Int64
     private var marks: Marks
@@ -47,13 +47,13 @@ package struct KeptEntry: Hashable, Sendable {
         let rawValue: UInt8
         static let ownLease = Marks(rawValue: 1)
         static let suspended = Marks(rawValue: 2)
-        /// Its revisions are known.
+        /// The entry's revisions are known.
         static let numbered = Marks(rawValue: 4)
-        /// It has been found out what its value means.
+        /// The value has been interpreted by a `ValueReader`.
         static let read = Marks(rawValue: 8)
     }
 
-    /// What few have.
+    /// Rarely used fields, boxed to keep the struct small.
     private final class Rare: Sendable {
         let leaseHome: String?
         let skipReason: String?
@@ -65,8 +65,8 @@ package struct KeptEntry: Hashable, Sendable {
     }
 
     /// - Parameters:
-    ///   - reader: the store's that will have the entry; without it that looks at the value itself.
-    ///   - previous: an entry that may have much in common with this one.
+    ///   - reader: The reader of the store that will hold the entry. If nil, the store interprets the value itself.
+    ///   - previous: An entry whose common attributes are shared if they are equal.
     package init(
         namespace: Namespace, key: [UInt8], value: PutValue, version: Version, registeredAt: Int64, lease: LeaseID?,
         ownLease: KeptLease?, revisions: EntryRevisions? = nil, reader: SharedReader? = nil,
@@ -94,11 +94,12 @@ package struct KeptEntry: Hashable, Sendable {
         rare = Rare(ownLease?.home, draft.skipReason)
     }
 
-    /// One that differs from the one before it in key, numbers, id and address alone; nil for all others.
+    /// A fast path for an entry that differs from `previous` only in key, version, revisions, lease, ID and address.
+    /// Fails for any other entry.
     ///
     /// - Parameters:
-    ///   - value: a reader at the registration, in the form of rows, with which its bytes end.
-    ///   - revisions: which are known.
+    ///   - value: A reader positioned at a registration in row format, which must be the last thing in its input.
+    ///   - revisions: The entry's revisions.
     package init?(
         like previous: KeptEntry, key: [UInt8], value: ByteReader, version: Version, registeredAt: Int64,
         lease: LeaseID?, ownLease: KeptLease?, revisions: EntryRevisions
@@ -138,15 +139,15 @@ package struct KeptEntry: Hashable, Sendable {
     package var key: [UInt8] { entry.key }
     package var value: PutValue { entry.putValue }
     package var version: Version { entry.version }
-    /// Unix milliseconds of the registration.
+    /// The registration time, in Unix milliseconds.
     package var registeredAt: Int64 { entry.registeredAt }
     package var lease: LeaseID? { entry.lease }
     package var instance: InstanceAttributes? { entry.instance }
     var isRead: Bool { marks.contains(.read) }
-    /// Why its value, where it lies, is no service.
+    /// Why the value is not a usable service, although its key is a service key.
     var skipReason: String? { rare?.skipReason }
 
-    /// The lease when it is of this entry alone; a granted one is kept by itself.
+    /// The entry's single-entry lease, if any. Granted leases are persisted separately.
     package var ownLease: KeptLease? {
         ownLeaseID.map {
             KeptLease(
@@ -160,7 +161,7 @@ package struct KeptEntry: Hashable, Sendable {
     /// Whether its revisions are known.
     package var isNumbered: Bool { marks.contains(.numbered) }
 
-    /// Nil when they are not known any more: the entry comes back as one that is put at the start.
+    /// The entry's revisions. If nil, they are unknown and the entry is restored as if it were created at startup.
     package var revisions: EntryRevisions? {
         get { isNumbered ? EntryRevisions(entry) : nil }
         set {
@@ -169,7 +170,7 @@ package struct KeptEntry: Hashable, Sendable {
         }
     }
 
-    /// Whether it is of the same namespace.
+    /// Returns whether both entries are in the same namespace.
     func isBeside(_ other: KeptEntry) -> Bool { entry.space === other.entry.space || namespace == other.namespace }
 
     package func precedes(_ other: KeptEntry) -> Bool {
@@ -185,12 +186,12 @@ package struct KeptEntry: Hashable, Sendable {
     package func hash(into hasher: inout Hasher) { hasher.combine(key) }
 }
 
-/// A removal as it is kept over restarts.
+/// A persisted tombstone.
 package struct KeptTombstone: Hashable, Sendable {
     package var namespace: Namespace
     package var key: [UInt8]
     package var version: Version
-    /// Unix milliseconds when the removal was applied here.
+    /// When this node applied the removal, in Unix milliseconds.
     package var removedAt: Int64
     package var wasLeased: Bool
 
@@ -207,7 +208,7 @@ package struct KeptTombstone: Hashable, Sendable {
     }
 }
 
-/// The order of what is kept: by the octets of namespace and key.
+/// The sort order of persisted records: bytewise by namespace, then by key.
 private func keptPlace(
     _ namespace: Namespace, _ key: [UInt8], precedes otherNamespace: Namespace, _ otherKey: [UInt8]
 ) -> Bool {
@@ -215,14 +216,14 @@ private func keptPlace(
     return order == 0 ? ByteOrder.compare(key, otherKey) < 0 : order < 0
 }
 
-/// What a process has made and taken over of operations, at one moment.
+/// The persisted state of a process's hybrid clock.
 package struct KeptClock: Hashable, Sendable {
-    /// The greatest hybrid time given or taken over.
+    /// The highest hybrid timestamp issued or observed.
     package var hlc: UInt64
-    /// The process, and how many operations it has made.
+    /// The process's origin ID. `sequence` is the number of operations that it has made.
     package var origin: UInt64
     package var sequence: UInt64
-    /// Unix milliseconds when the node last had all that some peer had; nil before it did.
+    /// When the node was last in sync with a peer, in Unix milliseconds, or nil if it never was.
     package var syncedAt: Int64?
 
     package init(hlc: UInt64, origin: UInt64, sequence: UInt64, syncedAt: Int64? = nil) {
@@ -233,11 +234,11 @@ package struct KeptClock: Hashable, Sendable {
     }
 }
 
-/// Which operations of an origin have been taken over.
+/// The persisted causal context of one origin.
 package struct KeptOrigin: Hashable, Sendable {
     package var head: UInt64
     package var gaps: [ClosedRange<UInt64>]
-    /// The greatest removal that is not remembered any more; 0 for none.
+    /// The highest sequence number of a removal whose tombstone was discarded, or 0.
     package var floor: UInt64
 
     package init(head: UInt64, gaps: [ClosedRange<UInt64>], floor: UInt64) {
@@ -247,7 +248,7 @@ package struct KeptOrigin: Hashable, Sendable {
     }
 }
 
-/// Everything of a store that survives a restart.
+/// All store state that survives a restart.
 package struct KeptContent: Hashable, Sendable {
     package var entries: [KeptEntry] = []
     package var tombstones: [KeptTombstone] = []
@@ -255,9 +256,9 @@ package struct KeptContent: Hashable, Sendable {
     package var leases: [KeptLease] = []
     /// The hybrid time of the latest equal write of periodically rewritten entries.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
-    /// By origin.
+    /// The causal context, keyed by origin.
     package var origins: [UInt64: KeptOrigin] = [:]
-    /// Nil when nothing has been kept yet.
+    /// Nil if nothing has been persisted yet.
     package var clock: KeptClock?
 
     package init() {}
@@ -269,11 +270,11 @@ package struct KeptContent: Hashable, Sendable {
     }
 }
 
-/// What happened to an entry.
+/// A journal record of a change to an entry.
 package enum EntryNote: Sendable {
-    /// It is there, with the lease that it has for itself.
+    /// The entry was written. Includes its single-entry lease, if any.
     case put(Entry, ownLease: KeptLease?)
-    /// It is not there any more. A removal that leaves a tombstone is told by that as well.
+    /// The entry was removed. If the removal left a tombstone, that is recorded separately.
     case gone(Entry)
 
     package var entry: Entry {
@@ -283,21 +284,21 @@ package enum EntryNote: Sendable {
     }
 }
 
-/// What has changed in a store since the group before: to be kept as a whole or not at all.
+/// The changes to a store since the previous group, which must be persisted atomically.
 package struct KeptGroup: Sendable {
-    /// The group holds all there is: what else is kept is to go.
+    /// Whether the group is a full snapshot that replaces everything persisted so far.
     package var isWhole = false
-    /// In the order of the writes: the last one of a key counts.
+    /// The entry changes in write order. The last one for a key wins.
     package var notes: [EntryNote] = []
-    /// Those of one key are newer than what they removed.
+    /// New tombstones. Each is newer than the entry that it removed.
     package var tombstones: [Tombstone] = []
-    /// Tombstones that are not remembered any more.
+    /// Tombstones that were discarded.
     package var forgotten: [Tombstone] = []
     package var leases: [KeptLease] = []
     package var endedLeases: [LeaseID] = []
     /// Changes to `KeptContent.repeatedWrites`, with 0 for removed keys.
     package var repeatedWrites: [EntryKey: UInt64] = [:]
-    /// As they are after all of this.
+    /// The causal context, floors, clock and revision as of the end of the group.
     package var context: CausalContext
     package var floors: [UInt64: UInt64]
     package var clock: KeptClock

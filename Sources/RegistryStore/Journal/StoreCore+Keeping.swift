@@ -1,5 +1,5 @@
 extension StoreCore {
-    /// Everything as it is now. O(namespaces).
+    /// Returns a snapshot of the whole store. O(namespaces).
     func content() -> StoreContent {
         steps.add(namespaces.count)
         return StoreContent(
@@ -7,7 +7,7 @@ extension StoreCore {
             tombstones: tombstones.byKey, repeatedWrites: repeatedWrites.times)
     }
 
-    /// The state that belongs to no key.
+    /// Returns a group with only the store-wide state and no per-key changes.
     func emptyGroup(now: Moment) -> KeptGroup {
         KeptGroup(
             context: context, floors: tombstones.floors,
@@ -18,21 +18,22 @@ extension StoreCore {
             now: now)
     }
 
-    /// Throws when a batch changed what has to be kept while that cannot be, or takes a number that is not reserved.
+    /// While persistence is failing, throws if the batch changes content or needs a revision that has not been reserved
+    /// on disk.
     func checkKeeping(_ batch: Batch) throws(RegistryError) {
         guard let keepingFailure, !batch.changes.isEmpty else { return }
         if batch.revision > equalPutsThrough || batch.changes.contains(where: \.contentChanged) { throw keepingFailure }
     }
 }
 
-/// All that a store had at one moment: copies, gone through while others use it.
+/// A snapshot of the whole store, which can be read without the lock.
 struct StoreContent: Sendable {
     let spaces: [(namespace: Namespace, entries: OrderedTree<KeyOrder>)]
     let leases: LeaseTable
     let tombstones: OrderedTree<TombstoneOrder>
     let repeatedWrites: [EntryKey: UInt64]
 
-    /// Makes a group that has only the store's numbers the whole content.
+    /// Turns a group from `emptyGroup` into a full snapshot.
     func fill(_ group: inout KeptGroup) {
         group.isWhole = true
         for (_, entries) in spaces.sorted(by: { $0.namespace < $1.namespace }) {

@@ -1,9 +1,11 @@
-/// What an earlier process has kept comes back.
+/// Restoring persisted state at startup.
 extension StoreCore {
-    /// Takes it over as the first revision of this process. Leases counted here get their whole length again.
+    /// Restores persisted content as this process's first revision. Leases that this node owns restart with their full
+    /// duration.
     ///
-    /// - Parameter isRenamed: the node had another name: what it counted is written anew under this one's.
-    /// - Returns: what happened, and how many entries found no room.
+    /// - Parameter isRenamed: Whether the node's name has changed. If so, entries whose leases it owns get new
+    ///   versions, so that peers learn the new name.
+    /// - Returns: The outcome, and the number of entries that could not be restored.
     mutating func restore(_ content: KeptContent, isRenamed: Bool, now: Moment) -> (outcome: Outcome, refused: Int) {
         if let kept = content.clock {
             clock.restore(kept.hlc)
@@ -28,7 +30,7 @@ extension StoreCore {
         for (key, time) in content.repeatedWrites where self.entry(key.namespace, key: key.key) != nil {
             repeatedWrites.observe(key, at: time)
         }
-        // Of leases that others count none is kept without keys, but a damaged file may have lost those.
+        // Other nodes' leases are never persisted without keys, but a damaged file may have lost the keys.
         for lease in content.leases where lease.home != nil {
             guard let slot = leases.slot(of: lease.id), leases.owner(slot).isEmpty, !leases.isHome(slot) else {
                 continue
@@ -49,10 +51,10 @@ extension StoreCore {
             skipped: Array(batch.skipped.values))
     }
 
-    /// Restores the entries from a place on that are of one namespace, and moves the place behind them. Those that a
-    /// file has are in the order of their keys. Gives how many are back.
+    /// Restores the consecutive entries of one namespace starting at index `place`, advances `place` past them, and
+    /// returns the number restored. Entries from a file are sorted by key.
     ///
-    /// Each is looked at once, where it lies: there may be more than caches hold.
+    /// Each entry is accessed once and in place, because there may be more than fit in the CPU caches.
     private mutating func restoreNamespace(
         _ all: [KeptEntry], from place: inout Int, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Int {
@@ -61,10 +63,10 @@ extension StoreCore {
         let index = space(namespace)
         defer { dropEmpty(namespace) }
         let hadEntries = !index.isEmpty
-        // Nil as long as the keys ascend.
+        // Used to detect duplicates. Stays nil while the keys are in ascending order.
         var seen: Set<[UInt8]>?
         var entries: [Entry] = []
-        // Mostly one namespace has most of them, or all.
+        // Usually one namespace has most or all of the entries.
         if kept[kept.count - 1].isBeside(kept[place]) { entries.reserveCapacity(kept.count - place) }
         let start = place
         while place < kept.count {
@@ -85,7 +87,7 @@ extension StoreCore {
         return entries.count
     }
 
-    /// An entry as it was, with its lease; nil when there is no room for that.
+    /// Restores one entry and its lease. Returns nil if the key is invalid or the lease cannot be restored.
     private mutating func entry(
         of kept: borrowing KeptEntry, isRenamed: Bool, _ batch: inout Batch, now: Moment
     ) -> Entry? {
@@ -99,7 +101,7 @@ extension StoreCore {
         if let lease = entry.lease {
             guard let found = kept.ownLease.map({ hold($0, now: now) }) ?? leases.slot(of: lease) else { return nil }
             slot = found
-            // Whose it is, its keys say as well.
+            // A granted lease's first key also determines its tenant.
             if leases.isShared(slot), leases.owner(slot).isEmpty { leases.give(slot, to: entry.namespace) }
             _ = leases.takesHome(slot, of: version)
             if isRenamed, leases.isHome(slot) { version = clock.next(.write, over: version.hlc, now: now) }
@@ -113,7 +115,8 @@ extension StoreCore {
             to: slot, version: version, kept.revisions ?? EntryRevisions(firstPutAt: batch.revision))
     }
 
-    /// Makes a lease that is not there, which begins anew; nil when there is no room, or when its id is another's.
+    /// Creates and starts a persisted lease. Returns nil if the lease is invalid, its ID is in use or the table is
+    /// full.
     private mutating func hold(_ lease: KeptLease, now: Moment) -> UInt32? {
         guard lease.id.rawValue != 0, lease.milliseconds >= 0, leases.slot(of: lease.id) == nil else { return nil }
         let home = lease.home.map { leases.homeNumber($0) } ?? 0
@@ -127,7 +130,7 @@ extension StoreCore {
 }
 
 extension TombstoneTable {
-    /// Takes over what an earlier process has kept, with the ages that its removals have by now.
+    /// Restores persisted tombstones and floors. A tombstone's age includes the time that the node was down.
     fileprivate mutating func restore(_ content: KeptContent, now: Moment) {
         for (origin, kept) in content.origins.sorted(by: { $0.key < $1.key }) where kept.floor > 0 {
             restoreFloor(of: origin, to: kept.floor)

@@ -1,21 +1,21 @@
 import Synchronization
 
-/// Says from any thread how much a journal has noted.
+/// A counter of journal writes that any thread can read.
 final class JournalPosition: Sendable {
     let count = Atomic<Int>(0)
 }
 
-/// What happened to entries since it was asked for last, for who keeps them on a disk. Tombstones and granted leases
-/// are noted by their tables.
+/// The entry changes that the persister has not collected yet. Tombstones and granted leases are tracked by their own
+/// tables.
 struct StoreJournal {
     let position: JournalPosition
     private(set) var notes: [EntryNote] = []
-    /// There was too much to note: all of the store has to be kept anew.
+    /// Whether the journal overflowed, so that a full snapshot must be persisted.
     private(set) var hasOverflowed = false
     let countMax: Int
 
-    /// - Parameter countMax: entries noted at most. Doors wait long before it; expiry and other nodes' operations do
-    ///   not.
+    /// - Parameter countMax: The maximum number of records. API writes get backpressure long before this, but expiries
+    ///   and remote operations do not.
     init(position: JournalPosition, countMax: Int) {
         self.position = position
         self.countMax = countMax
@@ -36,13 +36,14 @@ struct StoreJournal {
         if isChanged { position.count.add(1, ordering: .relaxed) }
     }
 
-    /// How much waits.
+    /// The number of pending records, or `countMax` after an overflow.
     var count: Int { hasOverflowed ? countMax : notes.count }
 
-    /// Something other than an entry: a granted lease came or went, a removal was said again.
+    /// Advances the position for a change that is not to an entry, such as a lease grant or revocation, or a repeated
+    /// delete.
     func noteOther() { position.count.add(1, ordering: .relaxed) }
 
-    /// All of the store has to be kept anew.
+    /// Discards the records and requires a full snapshot instead.
     mutating func overflow() {
         hasOverflowed = true
         notes = []
@@ -57,7 +58,7 @@ struct StoreJournal {
     }
 }
 
-/// Tombstones that came and went since they were asked for last.
+/// The tombstones created and discarded since the persister last collected them.
 struct TombstoneNews {
     var made: [Tombstone] = []
     var forgotten: [Tombstone] = []
@@ -66,7 +67,7 @@ struct TombstoneNews {
 }
 
 extension LeaseTable {
-    /// A lease as it is kept.
+    /// Returns the persisted form of a lease.
     func kept(_ slot: UInt32) -> KeptLease {
         KeptLease(
             id: id(slot), milliseconds: length(slot), isShared: isShared(slot), isSuspended: isSuspended(slot),
@@ -79,7 +80,7 @@ extension LeaseTable {
             .sorted { $0.id < $1.id }
     }
 
-    /// The lease that an entry has for itself. One that ended within the batch gives its last numbers.
+    /// Returns an entry's single-entry lease. If the lease ended within the batch, returns its last state.
     func ownLease(of entry: Entry) -> KeptLease? {
         guard let id = entry.lease, !isShared(entry.deadlineSlot) else { return nil }
         var lease = kept(entry.deadlineSlot)

@@ -1,19 +1,19 @@
 import Basics
 import JSON
 
-/// Whose an entry is that a catalog brought: the source, and who sees the service there. It is what
-/// `InstanceAttributes.origin` says of such an entry, as `files@node1,node2`.
+/// The provenance of an entry from a discovery source: the source, and the *witnesses* that see the instance there.
+/// Stored in `InstanceAttributes.origin` as, for example, `files@node1,node2`.
 ///
-/// A witness is a node where nodes look at different things, else the one name that all of them have for what they look
-/// at. The entry stays until the last witness has taken itself out.
+/// If each node watches its own source, a witness is a node name. If all nodes watch the same source, it is one name
+/// that they share. The entry remains until its last witness withdraws.
 package struct CatalogOrigin: Hashable, Sendable {
-    /// `files`, `docker`, …
+    /// The name of the source, such as `files` or `docker`.
     package let source: String
-    /// The last one to join first.
+    /// The witnesses, most recently added first.
     package let witnesses: [String]
 
-    /// The member of the metadata by which an instance says that its registry has it from another one, and from which
-    /// kind. Who mirrors a registry leaves such instances out: where two mirror each other, they would stay for ever.
+    /// The metadata field that marks an instance as copied from another registry, and names that registry's kind.
+    /// Mirroring skips such instances; otherwise two registries that mirror each other would never drop them.
     package static let mirrorMark = "regdns-mirror"
 
     package init(source: String, witnesses: [String]) {
@@ -21,7 +21,7 @@ package struct CatalogOrigin: Hashable, Sendable {
         self.witnesses = witnesses
     }
 
-    /// Nil for what no catalog wrote.
+    /// Parses an origin string. Fails if the entry did not come from a source.
     package init?(_ origin: String) {
         guard let mark = origin.utf8.firstIndex(of: Self.mark) else { return nil }
         source = String(origin[..<mark])
@@ -30,12 +30,12 @@ package struct CatalogOrigin: Hashable, Sendable {
         guard !source.isEmpty, !witnesses.isEmpty, Set(witnesses).count == witnesses.count else { return nil }
     }
 
-    /// False for all others, and cheap: it is asked for each write.
+    /// A cheap pre-check that runs on every write. If it returns false, the origin is not a source's.
     static func mayBe(_ origin: String) -> Bool { origin.utf8.contains(mark) }
 
     package var text: String { Self.text(source, witnesses) }
 
-    /// What the store finds the entries of one witness by.
+    /// The `CatalogIndex` key for each witness.
     var owners: [String] { witnesses.map { Self.text(source, [$0]) } }
 
     static func text(_ source: String, _ witnesses: [String]) -> String {
@@ -53,7 +53,7 @@ extension Entry {
 }
 
 extension Entry {
-    /// How long an instance lives without heartbeats at the registry that it is mirrored from; nil where none says so.
+    /// The instance's lease duration in the registry that it is mirrored from, or nil if that is unknown.
     package var leaseSecondsElsewhere: Int64? {
         guard isFromCatalog, let extra = instance?.extra, let value = try? JSONValue.parse(extra) else { return nil }
         return value.member("durationInSecs")?.int64Value

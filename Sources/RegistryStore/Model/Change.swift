@@ -1,21 +1,21 @@
-/// One key's transition inside a revision.
+/// A change to one key within a revision.
 package struct Change: Sendable {
-    /// Why it happened; `.write` for puts.
+    /// The cause of the change; `.write` for puts.
     package let kind: OperationKind
-    /// The entry before; nil when the key was absent.
+    /// The entry before the change, or nil if the key did not exist.
     package let previous: Entry?
-    /// The entry after; nil when the key is gone.
+    /// The entry after the change, or nil if the key was removed.
     package let current: Entry?
     /// False for an equal put, which changes only revisions and, in a cluster, possibly the version.
     package let contentChanged: Bool
-    /// Version of a removal (the tombstone's); equals `current.version` for writes.
+    /// The version of the operation: the tombstone's for a removal, and `current.version` for a write.
     package let version: Version
-    /// A write that kept value and lease and only set how long the lease is or who counts it, or no write at all
-    /// (`isReshown`): who watches values has nothing to be told.
+    /// Whether only the lease's duration or owner changed, or only the instance ID (`isReshown`). Watchers of values
+    /// need not be notified.
     package let isRenewal: Bool
 
-    /// When it was made. Nil for the end of a lease, to which all nodes have to give the same version, and for removals
-    /// that an earlier process has kept.
+    /// The time of the change. Nil for an expiry, whose version has the same timestamp on all nodes, and for removals
+    /// restored from persisted history.
     package var unixMilliseconds: Int64? {
         kind == .expiry || version.origin == 0 ? nil : Int64(clamping: version.hlc >> 16)
     }
@@ -32,7 +32,8 @@ package struct Change: Sendable {
         self.version = version
     }
 
-    /// The entry is as it was, and the HTTP dialects show it under another id, because of another change of the batch.
+    /// Whether the entry is unchanged except for its instance ID, which another change in the batch caused to be
+    /// reassigned.
     package var isReshown: Bool { contentChanged && current != nil && previous?.version == current?.version }
 
     /// Whether the change is a new operation, which has to be persisted and replicated.
@@ -42,15 +43,17 @@ package struct Change: Sendable {
     package var key: [UInt8] { (current ?? previous)?.key ?? [] }
 }
 
-/// All changes of one atomic batch. Revisions are this node's and grow, mostly by one (`RevisionRow`); in a mirror of
-/// an external store they are that store's. There are no changes where a revision was left out.
+/// All changes of one atomic batch.
+///
+/// Revisions are local to this node and increase, usually by one (see `RevisionRow`). In a mirror they are the external
+/// store's. A batch for a skipped revision has no changes.
 package struct ChangeBatch: Sendable {
     package let revision: Int64
     package let changes: [Change]
-    /// In a mirror: the content was listed anew, nothing is known of how it came to be, and the revision may have gone
-    /// back. There may be no changes then.
+    /// Whether the history restarts here, as after a mirror's full relist. Earlier changes are unknown, the revision
+    /// may have gone backwards, and `changes` may be empty.
     package let restarts: Bool
-    /// That of all changes, where it is known.
+    /// The namespace of all the changes, if they are known to share one.
     private let namespace: Namespace?
 
     package init(revision: Int64, changes: [Change], restarts: Bool = false, namespace: Namespace? = nil) {
@@ -60,10 +63,10 @@ package struct ChangeBatch: Sendable {
         self.restarts = restarts
     }
 
-    /// Whether it has so many changes that others should not wait for all that follows from them.
+    /// Whether the batch is so large that follow-up work should happen outside the lock.
     package var isLong: Bool { changes.count > Self.longCount }
 
-    /// The most changes of a batch that is not long.
+    /// The most changes that a batch can have without being `isLong`.
     static let longCount = 100
 
     /// Whether all its changes are removals.
@@ -72,7 +75,7 @@ package struct ChangeBatch: Sendable {
         return changes.indices.allSatisfy { changes[$0].current == nil }
     }
 
-    /// The tenants whose entries it changes, by the namespaces of their registrations.
+    /// The affected tenants, each identified by its registrations namespace.
     var tenants: Set<Namespace> {
         if let namespace { return [namespace.with(.registrations)] }
         var tenants: Set<Namespace> = []
@@ -85,20 +88,20 @@ package struct ChangeBatch: Sendable {
         return tenants
     }
 
-    /// Whether any change is in a namespace.
+    /// Returns whether any change is in `namespace`.
     package func concerns(_ namespace: Namespace) -> Bool {
         if let own = self.namespace { return own == namespace }
-        // Looked at where they lie: copies would touch every entry of a long batch.
+        // Use a span, because copying the changes would retain every entry of a long batch.
         let changes = changes.span
         return changes.indices.contains { changes[$0].namespace == namespace }
     }
 }
 
-/// What applying a batch did.
+/// The result of applying a batch.
 package struct Receipt: Sendable {
-    /// Revision of the store after the batch. Unchanged when the batch wrote nothing.
+    /// The store's revision after the batch. Unchanged if the batch wrote nothing.
     package let revision: Int64
-    /// Changes in the order of the intents; a `renew` adds none, nor does an entry that is only shown under another id.
+    /// The changes, in the order of the intents. Renewals and ID reassignments are not included.
     package let changes: [Change]
 
     package init(revision: Int64, changes: [Change]) {

@@ -1,14 +1,15 @@
-/// A lease that has run out and may be ended.
+/// An expired lease that is a candidate for removal.
 package struct DueLease: Hashable, Sendable {
     package var id: LeaseID
     package var namespace: Namespace
-    /// The service of its instance; nil when it has none that is shown.
+    /// The service of the lease's first entry, or nil if that entry is not an instance.
     package var service: String?
-    /// Instances of that service at present, this one included.
+    /// The service's current number of instances, including this lease's.
     package var serviceCount: Int
-    /// Instances of that service which end with this lease: more than one of a granted lease.
+    /// The number of the service's instances that would be removed with this lease. Only a granted lease can have more
+    /// than one.
     package var instances = 1
-    /// Whether it was over before and is preserved since.
+    /// Whether the lease expired earlier and has been preserved since.
     package var isPreserved = false
 
     package init(id: LeaseID, namespace: Namespace, service: String?, serviceCount: Int) {

@@ -1,30 +1,34 @@
-/// What the value of an entry means.
+/// The interpretation of an entry's value.
 package enum Content: Hashable, Sendable {
-    /// A service the DNS answers and the HTTP dialects show.
+    /// A service, which the DNS server resolves and the HTTP APIs list.
     case service(Registration)
-    /// Bytes that are no service; served by the etcd doors only.
+    /// Bytes that are not a service. Only the etcd APIs serve them.
     case opaque
 }
 
-/// A namespace as its entries have it: one reference in place of a text.
+/// A boxed namespace, so that each entry holds one reference instead of a string.
 final class EntrySpace: Sendable {
     let namespace: Namespace
     init(_ namespace: Namespace) { self.namespace = namespace }
 }
 
-/// One key of the store with its current value; immutable, replaced as a whole by every change but a renewal.
+/// One key of the store with its current value. Entries are immutable: every change except a lease renewal replaces the
+/// entry.
 ///
-/// There may be millions: a registration with an IPv4 address and a port is this one object of 136 octets and its key.
-// SAFETY: `@unchecked Sendable`, since Swift does not check classes with a superclass: all is constant and Sendable.
+/// There may be millions, so a registration with an IPv4 address and a port takes only this 136-byte object and its
+/// key.
+// SAFETY: `@unchecked Sendable` because Swift does not check classes with a superclass. All properties are constant and
+// Sendable.
 package final class Entry: InstanceRecord, @unchecked Sendable {
     let space: EntrySpace
-    /// The exact key bytes: identity. Never folded, never decoded for comparison.
+    /// The exact key bytes, which identify the entry. They are compared without case folding or decoding.
     package let key: [UInt8]
-    /// 0 for none.
+    /// The raw lease ID, or 0 if there is no lease.
     private let leaseNumber: Int64
-    /// Where the lease's deadline is read without a lock; `LeaseDeadlines.none` when there is no lease.
+    /// The slot from which the lease's deadline can be read without a lock, or `LeaseDeadlines.none` if there is no
+    /// lease.
     package let deadlineSlot: UInt32
-    /// What it is, and above that the upper bits of `putCount`.
+    /// The `Mark` flags in the low bits, and the upper bits of `putCount` above them.
     private let marks: UInt32
     private let hlc: UInt64
     private let origin: UInt64
@@ -33,7 +37,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     package let createRevision: Int64
     /// Node-local revision of the last put (etcd's mod_revision).
     package let modRevision: Int64
-    /// `registeredAt`, and below that the lower bits of `putCount`.
+    /// `registeredAt` in the high bits, and the lower bits of `putCount` below it.
     private let time: Int64
 
     private enum Mark {
@@ -48,10 +52,10 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
     private static let timeMax = Int64.max >> lowerBits
 
     /// - Parameters:
-    ///   - storedValue: the bytes as an etcd door put them; nil for registrations of the dialects, whose value is
-    ///     rendered when read.
-    ///   - derivedIdentity: how the HTTP dialects show an entry that does not say it by itself: a plain SkyDNS value,
-    ///     or an instance whose id belongs to another key.
+    ///   - storedValue: The bytes written through an etcd API. Nil for other registrations, whose value is encoded on
+    ///     read.
+    ///   - derivedIdentity: The identity for an entry that cannot use one from its value: a plain SkyDNS value, or an
+    ///     instance whose ID is held by another key.
     init(
         in space: EntrySpace, key: [UInt8], content: Content, storedValue: [UInt8]?, lease: LeaseID?,
         deadlineSlot: UInt32, version: Version, createRevision: Int64, modRevision: Int64, putCount: Int64,
@@ -77,7 +81,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             if registration.isAnswered { marks |= Mark.answered }
             if storedValue == nil, registration.instance?.isFromCatalog == true { marks |= Mark.fromCatalog }
             let plain = registration.isPlain ? PackedAddress(registration.host, port: registration.port) : nil
-            // That of the endpoint, unless its text is there.
+            // Store the endpoint's address if it is packed, and otherwise the registration's.
             if let instance, instance.rare?.endpoint == nil {
                 address = instance.address
             } else {
@@ -92,7 +96,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
                 instance?.rare, storedValue: storedValue, derivedIdentity: derivedIdentity, registration: further))
     }
 
-    /// `time`, and of `marks` the upper bits.
+    /// Packs the registration time and put count into `time` and the upper bits of `marks`.
     private static func pack(_ registeredAt: Int64, _ putCount: Int64) -> (time: Int64, marks: UInt32) {
         let puts = min(max(putCount, 0), putsMax)
         return (
@@ -101,9 +105,9 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         )
     }
 
-    /// A registration of the dialects that differs from another one in id and address alone.
+    /// Creates a registration that differs from `neighbour` only in ID and address, and shares its other attributes.
     ///
-    /// - Parameter neighbour: one for which `hasTwins`.
+    /// - Parameter neighbour: An entry for which `hasTwins` is true.
     init(
         like neighbour: Entry, key: [UInt8], id: String, address: PackedAddress, lease: LeaseID?, deadlineSlot: UInt32,
         version: Version, _ revisions: EntryRevisions, registeredAt: Int64
@@ -119,10 +123,11 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         super.init(common: neighbour.common, id: id, address: address, rare: nil)
     }
 
-    /// Whether others can be made `like` it: it is an instance with an address and nothing that few have.
+    /// Whether the entry can be a template for `init(like:)`: it is an instance with a packed address and no rare
+    /// fields.
     var hasTwins: Bool { marks & Mark.instance != 0 && rare == nil && address != .absent }
 
-    /// The same entry under another identity; nil: the one that its value names.
+    /// Returns a copy with a different derived identity. Nil means the identity in its value.
     func shown(as identity: InstanceIdentity?) -> Entry {
         Entry(
             in: space, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: deadlineSlot,
@@ -130,7 +135,7 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
             registeredAt: registeredAt, derivedIdentity: identity)
     }
 
-    /// The same entry as it is in this process.
+    /// Returns a copy with a different lease slot, version and revisions.
     func moved(to slot: UInt32, version: Version, _ revisions: EntryRevisions) -> Entry {
         Entry(
             in: space, key: key, content: content, storedValue: storedValue, lease: lease, deadlineSlot: slot,
@@ -140,38 +145,37 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
 
     package var namespace: Namespace { space.namespace }
 
-    /// Whether the DNS answers anything with it.
+    /// Whether the entry produces any DNS records.
     package var isAnswered: Bool { marks & Mark.answered != 0 }
 
-    /// Whether a catalog brought it, and no etcd door has written it since.
+    /// Whether the entry came from a discovery source and has not been overwritten through an etcd API.
     package var isFromCatalog: Bool { marks & Mark.fromCatalog != 0 }
 
-    /// Puts since creation, from 1 (etcd's version).
+    /// The number of puts since the key was created, starting at 1 (etcd's version).
     package var putCount: Int64 {
         Int64(marks >> Mark.bits) << Self.lowerBits | time & ~(~0 << Self.lowerBits)
     }
 
-    /// Unix milliseconds of the registration (last put that was not a renewal).
+    /// The time of the last put that was not a renewal, in Unix milliseconds.
     package var registeredAt: Int64 { time >> Self.lowerBits }
 
-    /// The lease that ends this entry, nil for entries that stay.
+    /// The entry's lease, or nil if the entry is permanent.
     package var lease: LeaseID? { leaseNumber == 0 ? nil : LeaseID(leaseNumber) }
 
-    /// Replicated version. Its kind is always a write.
+    /// The replicated version. Its kind is always `.write`.
     package var version: Version { Version(hlc: hlc, kind: .write, origin: origin, sequence: sequence) }
 
-    /// The bytes as an etcd door put them; nil for registrations of the dialects.
+    /// The bytes written through an etcd API, or nil for registrations from other APIs.
     package var storedValue: [UInt8]? { rare?.storedValue }
 
-    /// Set where the value does not say how the HTTP dialects show the entry; derived from the key.
+    /// The identity derived from the key. Set if the value has no ID, or if another entry holds that ID.
     package var derivedIdentity: InstanceIdentity? { rare?.derivedIdentity }
 
     package var content: Content { registration.map { .service($0) } ?? .opaque }
 
-    /// Whether it is a service.
     var isService: Bool { marks & Mark.service != 0 }
 
-    /// The registration when this entry is a service.
+    /// The registration, or nil if the entry is not a service.
     package var registration: Registration? {
         guard marks & Mark.service != 0 else { return nil }
         var registration = rare?.registration?.registration ?? Registration(host: address.host, port: address.port)
@@ -179,38 +183,38 @@ package final class Entry: InstanceRecord, @unchecked Sendable {
         return registration
     }
 
-    /// The registration's host, without the rest.
+    /// The registration's host. Cheaper than building the whole `registration`.
     package var host: ServiceHost? {
         marks & Mark.service != 0 ? rare?.registration?.registration.host ?? address.host : nil
     }
 
-    /// The registration's attributes when it has any.
+    /// The registration's instance attributes, if it has any.
     package var instance: InstanceAttributes? { marks & Mark.instance != 0 ? InstanceAttributes(self) : nil }
 
-    /// Service, id and tags as the HTTP dialects show them; nil when they do not show this entry.
+    /// The service, ID and tags that the HTTP APIs report, or nil if they do not list this entry.
     package var identity: InstanceIdentity? {
         if let derivedIdentity { return derivedIdentity }
         return instance.map { InstanceIdentity(service: $0.service, id: $0.id, tags: $0.tags) }
     }
 
-    /// Whether the HTTP dialects show this entry.
+    /// Whether the HTTP APIs list this entry as an instance.
     package var isVisibleInstance: Bool { marks & Mark.instance != 0 || derivedIdentity != nil }
 
-    /// Under which id the HTTP dialects find this entry.
+    /// The instance ID under which the entry is indexed.
     var indexedID: String? { derivedIdentity?.id ?? instance?.id }
 
-    /// Under which service the HTTP dialects list this entry.
+    /// The service under which the entry is indexed.
     package var indexedService: String? { derivedIdentity?.service ?? instance?.service }
 }
 
 extension Registration {
-    /// Whether it says nothing but host, port and instance.
+    /// Whether every field except host, port and instance has its default value.
     fileprivate var isPlain: Bool {
         priority == 0 && weight == 0 && ttl == 0 && targetStrip == 0 && !mail && text.isEmpty && group.isEmpty
     }
 }
 
-/// How the HTTP dialects name an entry. Immutable.
+/// The service, ID and tags under which the HTTP APIs list an entry. Immutable.
 package final class InstanceIdentity: Hashable, Sendable {
     package let service: String
     package let id: String

@@ -1,11 +1,11 @@
-/// What the registry dialects know of an instance beyond its DNS answer. Immutable; a copy is one reference.
+/// The attributes of an instance beyond its DNS record data. Immutable, and the size of one reference.
 package struct InstanceAttributes: Hashable, Sendable {
     let record: InstanceRecord
 
     init(_ record: InstanceRecord) { self.record = record }
 
-    /// - Parameter neighbour: what it says as well is taken from there, as instances of one service mostly have much in
-    ///   common.
+    /// - Parameter neighbour: An instance whose common attributes are shared if they are equal, as they usually are
+    ///   within a service.
     package init(
         service: String, id: String, tags: [String] = [], status: String = "UP", endpointType: String, endpoint: String,
         metadata: [UInt8]? = nil, extra: [UInt8]? = nil, origin: String = "amalgam8",
@@ -23,34 +23,35 @@ package struct InstanceAttributes: Hashable, Sendable {
                 ? RareFields(endpoint: address == nil ? endpoint : nil, metadata: metadata, extra: extra) : nil)
     }
 
-    /// Service name as registered (not yet mapped to a DNS label).
+    /// The service name as registered, before conversion to a DNS label.
     package var service: String { record.common.service }
-    /// Instance id, unique per namespace.
+    /// The instance ID, which is unique within a namespace.
     package var id: String { record.instanceID }
     package var tags: [String] { record.common.tags }
-    /// Status text as stored; empty where the dialect allows none.
+    /// The status as stored. May be empty if the API that wrote it allows that.
     package var status: String { record.common.status }
-    /// Endpoint type: `tcp`, `udp`, `http`, `https`, `user`, or a catalog's own word.
+    /// The endpoint type: `tcp`, `udp`, `http`, `https`, `user`, or a source-specific value.
     package var endpointType: String { record.common.endpointType }
-    /// Endpoint value exactly as registered; opaque text for Amalgam8.
+    /// The endpoint exactly as registered. Amalgam8 treats it as an opaque string.
     package var endpoint: String { record.rare?.endpoint ?? record.address.text }
-    /// Metadata as compact JSON text; nil when none was given, `null` is kept.
+    /// The metadata as compact JSON, or nil if none was given. An explicit `null` is preserved.
     package var metadata: [UInt8]? { record.rare?.metadata }
-    /// Fields of one dialect that no other needs, as a compact JSON object (Eureka's instance, Consul's checks).
+    /// API-specific fields as a compact JSON object, such as Eureka's instance data or Consul's checks.
     package var extra: [UInt8]? { record.rare?.extra }
-    /// Which door or catalog wrote it: `amalgam8`, `eureka`, `consul`, `docker`, …
+    /// The API or source that wrote the instance, such as `amalgam8`, `eureka`, `consul` or `docker`.
     package var origin: String { record.common.origin }
 
-    /// Whether the DNS answers with this instance: `UP` in any letter case; an absent status counts as UP.
+    /// Whether the status lets the instance resolve: it is `UP` in any case, or empty.
     package var isAnswering: Bool { record.common.isAnswering }
 
-    /// Bytes of all its texts.
+    /// The total size of all its strings, in bytes.
     var textBytes: Int {
         record.common.textBytes + record.instanceID.utf8.count + (record.rare?.textBytes ?? 0)
             + (record.rare?.endpoint == nil ? record.address.textBytes : 0)
     }
 
-    /// The same with what `other` has in common with it taken from there; nil when there is nothing to gain.
+    /// Returns a copy that shares storage for the attributes it has in common with `other`, or nil if that saves
+    /// nothing.
     func sharing(with other: InstanceAttributes) -> InstanceAttributes? {
         let common = record.common.sharing(with: other.record.common)
         guard common !== record.common else { return nil }

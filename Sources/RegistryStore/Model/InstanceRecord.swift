@@ -1,9 +1,9 @@
-/// An instance's attributes in little memory: what its neighbours say as well is there once for all of them, an
-/// endpoint that is an IPv4 address takes eight octets, and few have more texts.
+/// Compact storage for an instance's attributes.
 ///
-/// An `Entry` is one, so that a registration is a single object.
-// SAFETY: `@unchecked Sendable`, since Swift checks only classes that have no subclass: all is constant and Sendable,
-// and `Entry`, the one subclass, says the same of itself.
+/// Attributes common to a service are shared between instances, an IPv4 endpoint is packed into eight bytes, and rarely
+/// used fields are boxed. `Entry` is a subclass, so that a registration is a single object.
+// SAFETY: `@unchecked Sendable` because Swift checks only final classes. All properties are constant and Sendable, here
+// and in `Entry`, the only subclass.
 package class InstanceRecord: @unchecked Sendable {
     final let common: CommonAttributes
     final let instanceID: String
@@ -18,19 +18,19 @@ package class InstanceRecord: @unchecked Sendable {
     }
 }
 
-/// What instances of a service mostly have in common.
+/// The attributes that the instances of a service usually share.
 final class CommonAttributes: Sendable {
     let service: String
     let tags: [String]
     let status: String
     let endpointType: String
     let origin: String
-    /// Whether the status is `UP` or none.
+    /// Whether the status is `UP` or empty.
     let isAnswering: Bool
-    /// Bytes of all its texts.
+    /// The total size of all its strings, in bytes.
     let textBytes: Int
 
-    /// Of entries that are no instances.
+    /// The placeholder for entries that are not instances.
     static let empty = CommonAttributes(service: "", tags: [], status: "", endpointType: "", origin: "")
 
     init(service: String, tags: [String], status: String, endpointType: String, origin: String) {
@@ -45,7 +45,8 @@ final class CommonAttributes: Sendable {
             + tags.reduce(0) { $0 + $1.utf8.count + 16 }
     }
 
-    /// `other` when it says the same, else this one with the service's name of `other` if that is the same.
+    /// Returns `other` if it is equal. Otherwise returns these attributes, sharing the storage of `other`'s service
+    /// name and tags where they match and are heap-allocated.
     func sharing(with other: CommonAttributes) -> CommonAttributes {
         if hasSameBytes(as: other) { return other }
         let isLong = service.utf8.count > 15 || !tags.isEmpty
@@ -60,7 +61,7 @@ final class CommonAttributes: Sendable {
         self === other || says(other.service, other.tags, other.status, other.endpointType, other.origin)
     }
 
-    /// Equality by bytes; `==` of `String` takes canonically equivalent Unicode as equal.
+    /// Compares byte by byte. `String`'s `==` would treat canonically equivalent Unicode as equal.
     func says(
         _ service: String, _ tags: [String], _ status: String, _ endpointType: String, _ origin: String
     ) -> Bool {
@@ -70,16 +71,16 @@ final class CommonAttributes: Sendable {
     }
 }
 
-/// What few instances and entries have.
+/// The fields that few instances and entries have.
 final class RareFields: Sendable {
-    /// Nil when the record's address says it.
+    /// The endpoint text, or nil if the record's packed address represents it.
     let endpoint: String?
     let metadata: [UInt8]?
     let extra: [UInt8]?
-    // Of the entry.
+    // The remaining fields belong to the entry, not to the instance.
     let storedValue: [UInt8]?
     let derivedIdentity: InstanceIdentity?
-    /// Nil when the record's address says it.
+    /// The registration, or nil if the record's packed address represents it fully.
     let registration: PlainRegistration?
 
     init(
@@ -94,13 +95,13 @@ final class RareFields: Sendable {
         self.registration = registration
     }
 
-    /// Those of an entry whose instance has some; nil when there are none.
+    /// Combines an instance's rare fields with an entry's. Returns nil if there are none.
     static func of(
         _ instance: RareFields?, storedValue: [UInt8]?, derivedIdentity: InstanceIdentity?,
         registration: PlainRegistration?
     ) -> RareFields? {
         let isPlain = storedValue == nil && derivedIdentity == nil && registration == nil
-        // The instance may be that of another entry.
+        // The instance's box may hold another entry's fields. Reuse it only if it does not.
         if isPlain, instance.map({ !$0.isOfEntry }) ?? true { return instance }
         if isPlain, instance?.endpoint == nil, instance?.metadata == nil, instance?.extra == nil { return nil }
         return RareFields(
@@ -110,11 +111,11 @@ final class RareFields: Sendable {
 
     private var isOfEntry: Bool { storedValue != nil || derivedIdentity != nil || registration != nil }
 
-    /// Bytes of the instance's texts.
+    /// The size of the instance's strings, in bytes.
     var textBytes: Int { (endpoint?.utf8.count ?? 0) + (metadata?.count ?? 0) + (extra?.count ?? 0) }
 }
 
-/// A registration that says more than an IPv4 address and a port, without its instance.
+/// A boxed registration without its instance attributes, for one that has more than an IPv4 address and a port.
 final class PlainRegistration: Sendable {
     let registration: Registration
 

@@ -1,7 +1,7 @@
-/// Keys from `lower` to before `upper`, in the order of their unsigned bytes.
+/// A half-open range of keys, in unsigned byte order.
 package struct KeyRange: Hashable, Sendable {
     package let lower: [UInt8]
-    /// Nil: to the end.
+    /// The exclusive upper bound, or nil for no bound.
     package let upper: [UInt8]?
 
     package init(lower: [UInt8], upper: [UInt8]?) {
@@ -9,7 +9,7 @@ package struct KeyRange: Hashable, Sendable {
         self.upper = upper
     }
 
-    /// All keys that begin so.
+    /// Creates the range of all keys that start with `prefix`.
     package init(prefix: [UInt8]) {
         self.init(lower: prefix, upper: Self.end(ofPrefix: prefix))
     }
@@ -17,17 +17,17 @@ package struct KeyRange: Hashable, Sendable {
     /// All keys.
     package static let all = KeyRange(lower: [], upper: nil)
 
-    /// Whether no key is in it.
+    /// Whether the range contains no keys.
     package var isEmpty: Bool { upper.map { !Self.precedes(lower, $0) } ?? false }
 
-    /// Whether it is the range of one key.
+    /// Whether the range contains exactly one key.
     package var isOneKey: Bool {
         upper.map { $0.count == lower.count + 1 && $0.last == 0 && $0.starts(with: lower) } ?? false
     }
 
-    /// The prefix whose keys are exactly this range; nil for other ranges.
+    /// The prefix that defines this range, or nil if it is not a prefix range.
     package var prefix: [UInt8]? {
-        // There is no empty key, so that everything also begins with the least one there is.
+        // Keys are never empty, so a range that starts at `[0]`, the smallest key, also covers everything.
         guard upper != nil else { return lower.isEmpty || lower == [0] ? [] : nil }
         return upper == Self.end(ofPrefix: lower) ? lower : nil
     }
@@ -36,13 +36,13 @@ package struct KeyRange: Hashable, Sendable {
         !Self.precedes(key, lower) && upper.map { Self.precedes(key, $0) } ?? true
     }
 
-    /// What both have; nil when that is nothing.
+    /// Returns the intersection with `other`, or nil if it is empty.
     package func common(with other: KeyRange) -> KeyRange? {
         let common = KeyRange(lower: Self.later(lower, other.lower), upper: Self.earlierEnd(upper, other.upper))
         return common.isEmpty ? nil : common
     }
 
-    /// What is left without another range: none, one or two.
+    /// Returns the zero, one or two ranges that remain after subtracting `other`.
     package func without(_ other: KeyRange) -> [KeyRange] {
         guard common(with: other) != nil else { return [self] }
         let before = KeyRange(lower: lower, upper: Self.earlierEnd(upper, other.lower))
@@ -50,7 +50,7 @@ package struct KeyRange: Hashable, Sendable {
         return ([before] + (after.map { [$0] } ?? [])).filter { !$0.isEmpty }
     }
 
-    /// Both as one range; nil when keys lie between them. Neither is empty.
+    /// Returns the union with `other`, or nil if there is a gap between them. Neither range may be empty.
     package func joined(with other: KeyRange) -> KeyRange? {
         if let upper, Self.precedes(upper, other.lower) { return nil }
         if let end = other.upper, Self.precedes(end, lower) { return nil }
@@ -59,7 +59,7 @@ package struct KeyRange: Hashable, Sendable {
             lower: Self.precedes(other.lower, lower) ? other.lower : lower, upper: isWithin ? upper : other.upper)
     }
 
-    /// The end of the range of all keys that start with `prefix`; nil when it is the end of all keys.
+    /// Returns the upper bound of the keys that start with `prefix`, or nil if there is none.
     private static func end(ofPrefix prefix: [UInt8]) -> [UInt8]? {
         guard let last = prefix.lastIndex(where: { $0 != 0xff }) else { return nil }
         var end = Array(prefix[...last])
@@ -78,14 +78,14 @@ package struct KeyRange: Hashable, Sendable {
     }
 }
 
-/// As etcd's requests name a range: a key, and the end as `range_end` (rpc.proto).
+/// Conversion to and from etcd's `key` and `range_end` request fields (rpc.proto).
 extension KeyRange {
-    /// An empty `end` means the one key, one zero byte everything from it on.
+    /// An empty `end` selects only `key`. A single zero byte selects all keys from `key` on.
     package init(key: [UInt8], end: [UInt8]) {
         self.init(lower: key, upper: end.isEmpty ? key + [0] : end == [0] ? nil : end)
     }
 
-    /// One zero byte for the start of everything.
+    /// The `key` field of an etcd request. A single zero byte stands for the start of the key space.
     package var requestKey: [UInt8] { lower.isEmpty ? [0] : lower }
     package var requestEnd: [UInt8] { upper ?? [0] }
 }

@@ -1,23 +1,23 @@
-/// The id of a lease, as etcd's v3 leases: never 0.
+/// A lease ID, as in etcd v3. Never 0.
 package struct LeaseID: Hashable, Comparable, Sendable {
     package let rawValue: Int64
     package init(_ rawValue: Int64) { self.rawValue = rawValue }
     package static func < (a: LeaseID, b: LeaseID) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// A snapshot of a lease for its readers.
+/// A snapshot of a lease's state.
 package struct LeaseInfo: Sendable {
     package let id: LeaseID
-    /// Length granted, in milliseconds.
+    /// The granted duration, in milliseconds.
     package let lengthMilliseconds: Int64
-    /// Milliseconds left at the time of reading; nil while suspended.
+    /// The remaining time in milliseconds, or nil while the lease is suspended.
     package let remainingMilliseconds: Int64?
-    /// Unix milliseconds of the last renewal (or grant).
+    /// The time of the last renewal or of the grant, in Unix milliseconds.
     package let renewedAt: Int64
-    /// Name of the node that counts this lease; empty when an external store does.
+    /// The name of the node that owns the lease. Empty if an external store manages it.
     package let home: String
     package let isSuspended: Bool
-    /// Whose it is: a namespace of the tenant.
+    /// A namespace of the tenant that the lease belongs to.
     package let namespace: Namespace
 
     package init(
@@ -34,10 +34,10 @@ package struct LeaseInfo: Sendable {
     }
 }
 
-/// A granted lease of another tenant than the default one.
+/// A granted lease of a tenant other than the default one.
 final class TenantLease: Sendable {
     let id: LeaseID
-    /// The tenant's registrations.
+    /// The tenant's registrations namespace.
     let namespace: Namespace
 
     init(id: LeaseID, namespace: Namespace) {
@@ -46,7 +46,7 @@ final class TenantLease: Sendable {
     }
 }
 
-/// Such leases by id.
+/// Orders tenant leases by ID.
 enum TenantLeaseOrder: TreeOrder {
     static func sortBytes(of element: TenantLease) -> SortBytes { SortBytes(probe(element.id)) }
 

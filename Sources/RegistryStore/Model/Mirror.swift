@@ -1,14 +1,14 @@
-/// One key as an external store (an etcd cluster) has it.
+/// A key and its value in an external store, such as an etcd cluster.
 package struct MirroredValue: Hashable, Sendable {
     package var key: [UInt8]
     package var value: [UInt8]
-    /// Nil for a key that stays.
+    /// The key's lease, or nil if it is permanent.
     package var lease: LeaseID?
     /// The store's revision of the first put since the key was last absent.
     package var createRevision: Int64
     /// The store's revision of the last put.
     package var modRevision: Int64
-    /// Puts since creation, from 1.
+    /// The number of puts since the key was created, starting at 1.
     package var putCount: Int64
 
     package init(
@@ -23,7 +23,7 @@ package struct MirroredValue: Hashable, Sendable {
     }
 }
 
-/// What happened to one key of an external store.
+/// A change to one key in an external store.
 package enum MirrorChange: Sendable {
     case put(MirroredValue)
     case delete(key: [UInt8])
@@ -36,7 +36,7 @@ package enum MirrorChange: Sendable {
     }
 }
 
-/// What happened to one namespace of the copy, by the keys that it has here.
+/// The external changes for one namespace of the mirror, with keys in their local form.
 package struct MirroredSpace: Sendable {
     package let namespace: Namespace
     package let changes: [MirrorChange]
@@ -47,13 +47,13 @@ package struct MirroredSpace: Sendable {
     }
 }
 
-/// Where an external store keeps keys of another namespace than the default one: among the default one's, under names
-/// that no service has.
+/// Maps the keys of a non-default namespace into an external store, where they share the default namespace's key space
+/// under a prefix that no service uses.
 package struct MirrorPlace: Sendable, Hashable {
     package let namespace: Namespace
-    /// What the keys begin with in their namespace.
+    /// The key prefix within the namespace.
     package let prefix: [UInt8]
-    /// What they begin with in the external store instead.
+    /// The prefix that replaces it in the external store.
     package let storePrefix: [UInt8]
 
     package init(namespace: Namespace, prefix: [UInt8], storePrefix: [UInt8]) {
@@ -63,29 +63,29 @@ package struct MirrorPlace: Sendable, Hashable {
     }
 }
 
-/// What taking over a batch of an external store did.
+/// The result of applying a batch from an external store.
 package struct MirrorReceipt: Sendable {
     package var receipt: Receipt
-    /// Leases that were not known before; their lengths are to be asked for.
+    /// Newly seen leases, whose durations the caller must fetch.
     package var newLeases: [LeaseID]
-    /// Puts that had no room or passed a limit here. What was there before under their keys is gone.
+    /// The number of puts rejected by a local limit. The previous entries under their keys have been removed.
     package var refused: Int
 }
 
 /// What one intent would write to an external store.
 package enum PlannedWrite: Sendable {
-    /// Writes a key. `previous` is the entry that the plan was made from; `value` nil keeps the value there is.
+    /// Writes a key. `previous` is the entry that the plan is based on. A nil `value` retains the current value.
     case put(key: [UInt8], value: [UInt8]?, lease: LeaseRequest, previous: Entry?, planned: Entry, isGuarded: Bool)
-    /// Deletes a key. Guarded writes hold only while the key is as it was when the plan was made.
+    /// Deletes a key. A guarded write applies only if the key has not changed since the plan was made.
     case delete(Entry, isGuarded: Bool)
-    /// Deletes a range; the entries are those known now.
+    /// Deletes a range. The entries are those that the mirror currently has in it.
     case deleteRange(Namespace, lower: [UInt8], upper: [UInt8]?, [Entry])
-    /// Restarts the lease of an entry.
+    /// Renews the lease of an entry.
     case renew(Entry)
 }
 
 extension Entry {
-    /// The entry as an external store has it once it took the write at a revision.
+    /// Returns the entry as the external store holds it after accepting the write at `revision`.
     package func written(over previous: Entry?, at revision: Int64, lease: LeaseID?) -> Entry {
         Entry(
             in: space, key: key, content: content, storedValue: storedValue, lease: lease,

@@ -1,33 +1,33 @@
-/// Whose an entry is, and what kind of thing it is: keys, ids and services of two namespaces never meet.
+/// A tenant's scope for one kind of data. Keys, IDs and services in different namespaces never collide.
 ///
-/// A tenant has one namespace for each kind. `default` is the tenant of requests without authentication.
+/// A tenant has one namespace per kind. `default` is the tenant of unauthenticated requests.
 package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// What a tenant has. The raw value stands in `text`.
+    /// The kind of data in a namespace. The raw value is encoded in `text`.
     package enum Kind: UInt8, CaseIterable, Sendable {
-        /// Registrations of the HTTP dialects and keys of the etcd doors.
+        /// Service registrations and etcd keys.
         case registrations = 0x72
-        /// What the store keeps of directories of etcd's v2 API.
+        /// The directory markers of etcd's v2 API.
         case directories = 0x64
-        /// What its services are, each under its name: JSON objects without a lease, which no name comes from.
+        /// Service definitions, keyed by service name. They are JSON objects without a lease and produce no DNS names.
         case definitions = 0x73
-        /// What Consul has beside services: nodes, checks that wait for heartbeats, what its keys have beside values.
+        /// Consul data other than services: nodes, TTL checks and KV metadata.
         case consul = 0x63
-        /// What operators have set for all nodes while they run.
+        /// Cluster-wide settings that operators change at run time.
         case settings = 0x6f
         /// The store IDs of etcd leases whose usual ID was already taken by another tenant.
         case leaseAliases = 0x6c
     }
 
-    /// What stands for the namespace on disks and between nodes: different for any two.
+    /// The unique encoding of the namespace on disk and between nodes.
     ///
-    /// Registrations have the tenant's name as it is, and directories of the default tenant a text of their own: nodes
-    /// and files of version 0.1 know no others. The rest begins with `mark` and the kind; so do registrations of
-    /// tenants whose names are such texts themselves.
+    /// For compatibility with version 0.1, registrations use the bare tenant name and the default tenant's directories
+    /// use a fixed string. Every other namespace is `mark`, the kind and the tenant name. That form is also used for
+    /// the registrations of a tenant whose name would be ambiguous.
     package let text: String
 
-    /// Directories of the default tenant.
+    /// The encoding of the default tenant's directories namespace.
     private static let defaultDirectories = "etcd v2 directories"
-    /// No name that comes with a request has it.
+    /// The first byte of an encoded kind. It is a control character, so no valid tenant name contains it.
     private static let mark: UInt8 = 1
     private static let defaultTenant = "default"
 
@@ -46,10 +46,11 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         text = needsMark ? String(decoding: [Self.mark, kind.rawValue], as: UTF8.self) + tenant : tenant
     }
 
-    /// Of what `text` was. A kind that a later version has stays what it is, and is nobody's registrations.
+    /// Creates a namespace from its `text`. A kind introduced by a later version is preserved and is never treated as
+    /// registrations.
     package init(text: String) { self.text = text }
 
-    /// Whether a text stands for something else than the registrations of a tenant with that name.
+    /// Returns whether `text` is an internal encoding instead of a bare tenant name.
     private static func isInner(_ text: String) -> Bool {
         text.utf8.first == mark || ByteOrder.same(text, defaultDirectories)
     }
@@ -60,7 +61,7 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
         return text.utf8.first == Self.mark ? String(text.unicodeScalars.dropFirst(2)) : Self.defaultTenant
     }
 
-    /// Nil for a kind of a later version.
+    /// The kind, or nil if it was introduced by a later version.
     package var kind: Kind? {
         guard Self.isInner(text) else { return .registrations }
         return text.utf8.first == Self.mark ? text.utf8.dropFirst().first.flatMap(Kind.init) : .directories
@@ -68,14 +69,14 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
 
     package static let `default` = Namespace(defaultTenant)
 
-    /// The same tenant's of another kind.
+    /// Returns the same tenant's namespace of another kind.
     package func with(_ kind: Kind) -> Namespace { Namespace(tenant, kind) }
 
     package func isOfSameTenant(as other: Namespace) -> Bool { self == other || ByteOrder.same(tenant, other.tenant) }
 
     package var description: String { kind == .registrations ? tenant : "\(tenant) (\(kind.map { "\($0)" } ?? "?"))" }
 
-    // By bytes: tenants whose names are canonically equivalent Unicode are two tenants.
+    // Compare bytes: canonically equivalent Unicode names are different tenants.
     package static func == (a: Namespace, b: Namespace) -> Bool { ByteOrder.same(a.text, b.text) }
 
     package func hash(into hasher: inout Hasher) { hasher.combine(text) }
@@ -84,11 +85,11 @@ package struct Namespace: Hashable, Comparable, Sendable, CustomStringConvertibl
 }
 
 extension Namespace {
-    /// Throws when nobody may be called so: the one place that says which names tenants can have.
+    /// Throws if the tenant name is invalid. This is the only place that defines valid names.
     ///
-    /// - Parameter bytesMax: of `text`, which other nodes bound as well.
+    /// - Parameter bytesMax: The maximum length of `text`, which other nodes enforce as well.
     package func checkName(bytesMax: Int = RegistryLimits().maxNamespaceBytes) throws(RegistryError) {
-        // Most requests are of nobody in particular.
+        // Fast path: most requests use the default namespace.
         if self == .default { return }
         try Validation.bound("namespace_bytes", text.utf8.count, bytesMax)
         let tenant = tenant

@@ -1,7 +1,7 @@
 import Basics
 
-/// The id of a service that is known by its node, as Consul's are: unique there, while ids of the store are unique
-/// everywhere. In the store it is `NODE:ID`, the node's name percent-encoded.
+/// The ID of a service that is unique only within its node, as in Consul. Store IDs must be unique across nodes, so it
+/// is stored as `NODE:ID`, with the node name percent-encoded.
 package struct NodeServiceID: Hashable, Sendable {
     package let node: String
     package let id: String
@@ -20,7 +20,7 @@ package struct NodeServiceID: Hashable, Sendable {
         String(decoding: PercentText.encode(node.utf8, where: PercentText.isUnreserved), as: UTF8.self) + ":" + id
     }
 
-    /// The node alone, which is asked for often.
+    /// Returns only the node name, which is cheaper than parsing the whole ID.
     package static func node(of text: String) -> String { KeyLayout.decode(text.utf8.prefix { $0 != colon }) }
 
     private static let colon = UInt8(ascii: ":")

@@ -1,6 +1,6 @@
 import DNSWire
 
-/// An IPv4 address with a port, or none, in eight octets.
+/// An optional IPv4 address and port, packed into eight bytes.
 struct PackedAddress: Hashable, Sendable {
     private let bits: UInt64
     private static let isThere: UInt64 = 1 << 48
@@ -9,7 +9,7 @@ struct PackedAddress: Hashable, Sendable {
 
     private init(bits: UInt64) { self.bits = bits }
 
-    /// Nil for what does not fit.
+    /// Fails if the host and port cannot be packed.
     init?(_ host: ServiceHost, port: Int) {
         switch host {
         case .ipv4(let address):
@@ -22,13 +22,13 @@ struct PackedAddress: Hashable, Sendable {
         }
     }
 
-    /// Of a text that is the very one that `text` gives; nil for all others.
+    /// Parses an endpoint. Fails unless `text` is in the canonical form, so that it round-trips exactly.
     init?(_ text: String) {
         guard !text.isEmpty else {
             self = .absent
             return
         }
-        // Longer than any address with its port.
+        // The longest IPv4 address with a port has 21 bytes.
         guard text.utf8.count <= 21, let first = text.utf8.first, Self.isDigit(first) else { return nil }
         let octets = Array(text.utf8)
         let colon = octets.lastIndex(of: UInt8(ascii: ":"))
@@ -47,10 +47,10 @@ struct PackedAddress: Hashable, Sendable {
     var host: ServiceHost { bits == 0 ? .none : .ipv4(UInt32(truncatingIfNeeded: bits)) }
     var port: Int { Int(bits >> 32 & 0xffff) }
 
-    /// `address:port`, the address alone when the port is 0, or nothing.
+    /// `address:port`, only the address if the port is 0, or empty if there is no address.
     var text: String { SkyDNSMessage.defaultEndpoint(host, port) }
 
-    /// The length of `text`, which need not be made for that.
+    /// The length of `text`, computed without building the string.
     var textBytes: Int {
         guard bits != 0 else { return 0 }
         let octets = stride(from: 0, to: 32, by: 8).reduce(3) { $0 + Self.digits(Int(bits >> UInt64($1) & 0xff)) }

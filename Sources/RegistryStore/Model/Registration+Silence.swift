@@ -1,5 +1,5 @@
 extension Registration {
-    /// Why the DNS is silent about it; nil when it answers.
+    /// Why the registration does not resolve in DNS, or nil if it does.
     package var silence: String? {
         if let instance, !instance.isAnswering { return "status is \(instance.status), and only UP instances resolve" }
         guard host == .none, text.isEmpty else { return nil }

@@ -1,22 +1,22 @@
-/// One service instance: the one type that every door maps to and from.
+/// One service instance, in the common form that every API converts to and from.
 ///
-/// The first group of properties is SkyDNS's service value and decides the DNS answers; `instance` holds what the
-/// registry dialects (Amalgam8, Eureka, Consul, catalogs) know beyond it. A plain SkyDNS value has no `instance`.
-/// The life of a registration is its lease, held by the `Entry`; `ttl` here is only how long an answer may be cached.
+/// All properties except `instance` are SkyDNS's service value and determine the DNS answers. `instance` holds the
+/// additional attributes from Amalgam8, Eureka, Consul and discovery sources; a plain SkyDNS value has none. A
+/// registration's lifetime is set by the lease on its `Entry`. `ttl` is only the DNS TTL.
 package struct Registration: Hashable, Sendable {
     package var host: ServiceHost
-    /// SRV port as stored; written to the wire modulo 65,536, as SkyDNS casts it.
+    /// The SRV port as stored. It is sent modulo 65,536, as SkyDNS does.
     package var port: Int
     /// SRV priority and MX preference; 0 means the configured default.
     package var priority: Int
     /// SRV weight; 0 counts as 100.
     package var weight: Int
     package var text: String
-    /// Also answers MX questions.
+    /// Whether the registration also answers MX queries.
     package var mail: Bool
-    /// Answer TTL in seconds; 0 means not set.
+    /// The DNS TTL in seconds, or 0 if not set.
     package var ttl: UInt32
-    /// Labels cut from the left of an SRV or MX target.
+    /// The number of labels to remove from the left of an SRV or MX target.
     package var targetStrip: Int
     package var group: String
     /// The registry attributes; nil for a plain SkyDNS value.
@@ -38,7 +38,7 @@ package struct Registration: Hashable, Sendable {
         self.instance = instance
     }
 
-    /// Whether the DNS answers anything with it.
+    /// Whether the registration produces any DNS records.
     package var isAnswered: Bool {
         (host != .none || !text.isEmpty) && instance?.isAnswering != false
     }

@@ -1,4 +1,4 @@
-/// An operation as replication carries it: the last word of some node about one key.
+/// A replicated operation: the latest write or removal of one key that some node knows.
 package struct RemoteOperation: Sendable {
     package var namespace: Namespace
     package var key: [UInt8]
@@ -6,10 +6,10 @@ package struct RemoteOperation: Sendable {
     /// Nil for an expiry or a delete.
     package var value: PutValue?
     package var lease: RemoteLease?
-    /// Of a removal: whether the entry had a lease, which shortens how long the removal is remembered.
+    /// For a removal, whether the entry had a lease, which shortens the tombstone's retention.
     package var wasLeased: Bool
 
-    /// The lease of a write, and the node that counts it.
+    /// The lease of a replicated write, including its owner node.
     package struct RemoteLease: Hashable, Sendable {
         package var id: LeaseID
         package var milliseconds: Int64
@@ -40,7 +40,7 @@ package struct RemoteOperation: Sendable {
 }
 
 extension RemoteOperation {
-    /// About what it takes on the wire.
+    /// The approximate encoded size, in bytes.
     package var estimatedBytes: Int {
         var count = 64 + key.count
         switch value {
@@ -53,12 +53,13 @@ extension RemoteOperation {
     }
 }
 
-/// What taking over operations of other nodes did.
+/// The result of merging remote operations.
 package struct MergeReceipt: Sendable {
     package internal(set) var receipt: Receipt
-    /// Those that are the last word on their keys now: to be passed on.
+    /// The operations that won their keys and should be gossiped further.
     package let fresh: [RemoteOperation]
-    /// Malformed, or without room for their lease. They are not in the context, so that they come again.
+    /// The number of operations that were malformed or exceeded a limit. They are not added to the causal context, so
+    /// peers will send them again.
     package let refused: Int
 
     /// Changes in the order of the operations.

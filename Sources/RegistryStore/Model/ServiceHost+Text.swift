@@ -1,8 +1,10 @@
 import DNSWire
 
 extension ServiceHost {
-    /// Reads a host as SkyDNS does (Go's `net.ParseIP`): an address when it is one, otherwise a name. IPv4-mapped IPv6
-    /// counts as IPv4; `127.0.0.257`, leading zeros and zones make a name; empty text is no host.
+    /// Parses a host as SkyDNS does (Go's `net.ParseIP`): as an address if possible, and otherwise as a name.
+    ///
+    /// IPv4-mapped IPv6 becomes IPv4. `127.0.0.257` and addresses with leading zeros or a zone are names. Empty text is
+    /// `.none`.
     package init(text: String) {
         let bytes = Array(text.utf8)[...]
         if bytes.isEmpty {
@@ -16,7 +18,7 @@ extension ServiceHost {
         }
     }
 
-    /// IPv4 for an IPv4-mapped IPv6 address, none for an empty name, otherwise the same.
+    /// The normalized host: an IPv4-mapped IPv6 address becomes IPv4, and an empty name becomes `.none`.
     package var canonical: ServiceHost {
         switch self {
         case .ipv6(0, let low) where low >> 32 == 0xffff: return .ipv4(UInt32(truncatingIfNeeded: low))
@@ -25,7 +27,7 @@ extension ServiceHost {
         }
     }
 
-    /// The host as text: dotted quad, RFC 5952, the name as stored, or nothing.
+    /// The host as text: a dotted quad, RFC 5952 IPv6, the name as stored, or the empty string.
     package var text: String {
         switch self {
         case .none: return ""

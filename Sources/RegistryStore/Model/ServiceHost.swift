@@ -1,11 +1,11 @@
-/// Where an instance runs, as the DNS sees it.
+/// The host of an instance, as used in DNS records.
 package enum ServiceHost: Hashable, Sendable {
-    /// No host: text-only values, and endpoints the DNS cannot answer.
+    /// No host. Used for text-only values and for endpoints that cannot be represented in DNS.
     case none
     /// An IPv4 address in host byte order; IPv4-mapped IPv6 text counts as IPv4, as in SkyDNS.
     case ipv4(UInt32)
     /// An IPv6 address, most significant half first.
     case ipv6(UInt64, UInt64)
-    /// A domain name as stored: letter case kept, trailing dot optional.
+    /// A domain name as stored, with its original case and an optional trailing dot.
     case name(String)
 }

@@ -1,23 +1,24 @@
-/// One step of a transaction. Steps run in order, under one revision, and each sees what those before it did.
+/// One step of a transaction. Steps run in order in one revision, and each sees the effects of earlier steps.
 package enum Step: Sendable {
-    /// A wish, as in a batch.
+    /// A write.
     case intent(Intent)
-    /// Reads keys in `lower ..< upper` (nil: to the end), as they are or as they were after revision `at`.
+    /// Reads the keys in `lower ..< upper` (nil for no upper bound), at the current revision or at revision `at`.
     case range(namespace: Namespace, lower: [UInt8], upper: [UInt8]?, limit: Int, at: Int64? = nil)
-    /// Runs one list of steps or the other. All conditions are looked at before the first step of the whole
-    /// transaction, as etcd does, also those of branches inside branches.
+    /// Runs one of two lists of steps. As in etcd, all conditions, including nested ones, are evaluated before the
+    /// transaction's first step.
     case branch(conditions: [StepCondition], then: [Step], otherwise: [Step])
 }
 
-/// What must hold for a branch.
+/// A condition on a key range that selects a transaction branch.
 package struct StepCondition: Sendable {
     package let namespace: Namespace
     package let lower: [UInt8]
-    /// Nil: to the end.
+    /// The exclusive upper bound, or nil for no bound.
     package let upper: [UInt8]?
-    /// Whether entries found are as they must be; of many some at a time, in key order. None when there are none.
+    /// Returns whether the entries satisfy the condition. A large range is passed in pages, in key order, and an empty
+    /// range as an empty array.
     package let holds: @Sendable ([Entry]) -> Bool
-    /// Tells it from others, copies apart.
+    /// Gives the condition an identity that its copies share.
     private let token = Token()
 
     private final class Token: Sendable {}
@@ -34,9 +35,9 @@ package struct StepCondition: Sendable {
     }
 }
 
-/// What a step did.
+/// The result of a step.
 package enum StepResult: Sendable {
-    /// The changes of an intent, in key order for those that touch many.
+    /// The changes that an intent made, in key order if it affected several keys.
     case changes([Change])
     case range(RangeResult)
     case branch(succeeded: Bool, [StepResult])

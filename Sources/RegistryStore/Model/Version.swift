@@ -1,4 +1,4 @@
-/// What an operation did to its key; greater wins when the hybrid clocks are equal.
+/// The kind of an operation. If hybrid timestamps are equal, the greater kind wins.
 package enum OperationKind: UInt8, Comparable, Sendable {
     case write = 0
     case expiry = 1
@@ -7,10 +7,10 @@ package enum OperationKind: UInt8, Comparable, Sendable {
     package static func < (a: OperationKind, b: OperationKind) -> Bool { a.rawValue < b.rawValue }
 }
 
-/// The replicated version of an entry: a total order, compared from left to right.
+/// The replicated version of an entry. Versions are totally ordered by comparing their fields in declaration order.
 ///
-/// `hlc` is a hybrid logical clock: 48 bits of Unix milliseconds, 16 bits of counter. `origin` is random per process
-/// start; `sequence` counts the origin's operations from 1 without holes.
+/// `hlc` is a hybrid logical timestamp with 48 bits of Unix milliseconds and a 16-bit counter. `origin` identifies a
+/// process and is chosen randomly at startup. `sequence` numbers that origin's operations consecutively from 1.
 package struct Version: Hashable, Comparable, Sendable {
     package var hlc: UInt64
     package var kind: OperationKind
@@ -24,7 +24,8 @@ package struct Version: Hashable, Comparable, Sendable {
         self.sequence = sequence
     }
 
-    /// Whether both are of one write: it may have been written again as it was, which keeps its milliseconds.
+    /// Returns whether both versions stem from the same client write. An internal rewrite changes the counter but not
+    /// the milliseconds.
     package func isOfSameWrite(as other: Version) -> Bool { hlc >> 16 == other.hlc >> 16 }
 
     package static func < (a: Version, b: Version) -> Bool {

@@ -1,4 +1,5 @@
-/// The name of one operation: which process did it, and the how manieth of that process it was, from 1.
+/// Identifies one operation by the process that made it (`origin`) and its sequence number in that process, starting at
+/// 1.
 package struct Dot: Hashable, Comparable, Sendable {
     package var origin: UInt64
     package var sequence: UInt64
@@ -10,13 +11,13 @@ package struct Dot: Hashable, Comparable, Sendable {
 
     package static func < (a: Dot, b: Dot) -> Bool { (a.origin, a.sequence) < (b.origin, b.sequence) }
 
-    /// The next one in the order of dots; nil after the last of all.
+    /// The next dot in sort order, or nil if this is the maximum.
     var following: Dot? {
         if sequence < .max { return Dot(origin: origin, sequence: sequence + 1) }
         return origin < .max ? Dot(origin: origin + 1, sequence: 0) : nil
     }
 
-    /// The bytes that order dots, as probe of the trees below.
+    /// The dot as a big-endian search key for the trees that are ordered by dot.
     var sortBytes: [UInt8] {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(16)

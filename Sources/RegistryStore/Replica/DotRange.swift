@@ -9,7 +9,7 @@ package struct DotRange: Hashable, Sendable {
     }
 }
 
-/// A set of operations given as ranges, in any order; looked up in O(log ranges).
+/// A set of dots, built from ranges in any order. Lookups take O(log ranges).
 struct DotSet: Sendable {
     private let ranges: [DotRange]
 

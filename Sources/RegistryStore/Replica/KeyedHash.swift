@@ -1,7 +1,8 @@
-/// SipHash-2-4 (Aumasson, Bernstein 2012) over whole 64-bit words: the same on every node, unlike Swift's `Hasher`, and
-/// not to be steered by who does not know the key.
+/// SipHash-2-4 (Aumasson, Bernstein 2012) over whole 64-bit words.
+///
+/// Unlike Swift's `Hasher`, it gives the same result on every node. Collisions cannot be crafted without the key.
 package struct KeyedHash: Sendable {
-    /// The 128 bits that all nodes of a cluster share.
+    /// A 128-bit key that all nodes of a cluster share.
     package struct Key: Hashable, Sendable {
         package var low: UInt64
         package var high: UInt64
@@ -11,7 +12,7 @@ package struct KeyedHash: Sendable {
             self.high = high
         }
 
-        /// For clusters without a secret.
+        /// The fixed key for clusters without a secret.
         package static let shared = Key(low: 0x7265_6764_6e73_2f31, high: 0x7265_706c_6963_6173)
     }
 
@@ -33,7 +34,7 @@ package struct KeyedHash: Sendable {
         compress(word)
     }
 
-    /// Takes in bytes with their number, so that no two sequences of texts give the same words.
+    /// Appends bytes with a length prefix, so that different sequences of strings never produce the same input.
     package mutating func append(_ bytes: Span<UInt8>) {
         append(UInt64(bytes.count))
         var word: UInt64 = 0
@@ -49,7 +50,7 @@ package struct KeyedHash: Sendable {
 
     package mutating func append(_ text: String) { append(text.utf8Span.span) }
 
-    /// The hash of all that was taken in.
+    /// Returns the hash of everything appended so far.
     package func value() -> UInt64 {
         var last = self
         // The byte count modulo 256 in the top byte, as in the paper; words are eight bytes.

@@ -1,9 +1,11 @@
-/// What a node has, in short: two nodes with equal summaries show the same entries and know of the same operations of
-/// every process that has one of them. Equal states give equal bytes on every node.
+/// A compact fingerprint of a node's state. Equal states give equal summaries on every node.
+///
+/// Nodes with equal summaries have the same entries, and have applied the same operations from every origin that has an
+/// entry.
 package struct ReplicaSummary: Hashable, Sendable {
-    /// Of heads and gaps of the origins that have entries.
+    /// A hash of the heads and gaps of the origins that have entries.
     package var context: UInt64
-    /// Of (namespace, key, version) of all entries.
+    /// A hash of the (namespace, key, version) of all entries.
     package var entries: UInt64
 
     package init(context: UInt64, entries: UInt64) {
@@ -12,17 +14,18 @@ package struct ReplicaSummary: Hashable, Sendable {
     }
 }
 
-/// What a node has, by origin.
+/// A per-origin description of a node's state, exchanged for anti-entropy.
 package struct ReplicaDigest: Hashable, Sendable {
     package struct Origin: Hashable, Sendable {
         package var origin: UInt64
-        /// Greatest sequence taken over.
+        /// The highest applied sequence number.
         package var head: UInt64
-        /// Of the removals up to here some may be forgotten.
+        /// Tombstones with sequence numbers up to this may have been discarded.
         package var floor: UInt64
-        /// How many operations below the head have not been taken over, 2³² - 1 at most.
+        /// The number of missing operations below the head, capped at 2³² - 1.
         package var missing: Int
-        /// Sum of the hashes of its entries; tombstones are forgotten at different times and do not count.
+        /// The sum of the hashes of the origin's entries. Tombstones are excluded, because nodes discard them at
+        /// different times.
         package var hash: UInt64
 
         package init(origin: UInt64, head: UInt64, floor: UInt64, missing: Int, hash: UInt64) {
@@ -35,7 +38,7 @@ package struct ReplicaDigest: Hashable, Sendable {
     }
 
     package var summary: ReplicaSummary
-    /// By ascending origin.
+    /// The origins in ascending order.
     package var origins: [Origin]
 
     package init(summary: ReplicaSummary, origins: [Origin]) {
@@ -44,19 +47,19 @@ package struct ReplicaDigest: Hashable, Sendable {
     }
 }
 
-/// What a peer's digest asks for.
+/// The result of comparing a peer's digest with this node's state.
 package enum DigestVerdict: Hashable, Sendable {
     /// This node lacks nothing that the peer has.
     case covered
-    /// The peer has, or may have, operations that this node lacks: ask it for a session.
+    /// The peer has, or may have, operations that this node lacks. Request a sync session from it.
     case lacking
-    /// Both know of the same operations and show different entries: a fault, here or there. Count it, and sync with
-    /// reset both ways.
+    /// Both nodes have applied the same operations but have different entries, which indicates a bug on one of them.
+    /// Count it, and run a repair session in each direction.
     case diverged
 }
 
 extension StoreCore {
-    /// The context with this process's own operations, of which none is ever missing.
+    /// The causal context plus this process's own operations, which never have gaps.
     var wholeContext: CausalContext {
         var whole = context
         whole.setAll(origin: clock.origin, through: clock.sequence)
@@ -93,14 +96,14 @@ extension StoreCore {
         let whole = wholeContext
         for row in digest.origins {
             guard let known = whole.origins[row.origin] else { return .lacking }
-            // What is missing below a common head is compared by number: which it is is in the request.
+            // The digest has only the number of missing operations. The exact gaps are sent in the sync request.
             let mayLack = known.head < row.head || known.missing > row.missing
             if known.completeHead < row.head, mayLack || known.head > row.head { return .lacking }
         }
         let own = summary(of: whole)
         guard digest.summary != own else { return .covered }
         let theirs = Dictionary(digest.origins.map { ($0.origin, $0) }) { first, _ in first }
-        // What differs is explained by what the peer lacks, unless it lacks nothing.
+        // If the peer is behind on any origin, that explains the difference.
         var isMissingSome = false
         for (origin, known) in whole.origins {
             guard let row = theirs[origin], row.head == known.head, row.missing == known.missing else {
@@ -108,7 +111,7 @@ extension StoreCore {
             }
             isMissingSome = isMissingSome || row.missing > 0
         }
-        // As many need not be the same ones.
+        // Equal numbers of missing operations need not be the same operations.
         if isMissingSome { return .lacking }
         return digest.summary.entries == own.entries ? .covered : .diverged
     }

@@ -1,7 +1,9 @@
-/// What replication asks of the entries: which lie at a dot, and one hash of them all. Kept by `StoreCore.swap` at the
-/// cost of one tree (about 20 bytes per entry) and one hash per change.
+/// The replication indexes: entries by dot, and hashes over all entries.
+///
+/// `StoreCore.swap` maintains them, at the cost of one tree (about 20 bytes per entry) and one hash per change.
 final class ReplicaIndex {
-    /// The sum of the hashes of (namespace, key, version) over the entries of one origin: equal for equal sets.
+    /// The sum of the hashes of (namespace, key, version) over one origin's entries. It does not depend on insertion
+    /// order.
     struct OriginSum: Hashable, Sendable {
         var entries = 0
         var hash: UInt64 = 0
@@ -20,18 +22,18 @@ final class ReplicaIndex {
     let key: KeyedHash.Key
     private var dots = OrderedTree<EntryDotOrder>()
     private(set) var sums: [UInt64: OriginSum] = [:]
-    /// Over the entries of all origins.
+    /// The sum of the hashes over all origins.
     private(set) var hash: UInt64 = 0
 
     init(key: KeyedHash.Key) { self.key = key }
 
-    /// That of a store that gets all its entries at once.
+    /// Creates an index from prebuilt content, for a store that is loaded in bulk.
     init(key: KeyedHash.Key, _ content: Content) {
         self.key = key
         (dots, sums, hash) = (content.dots, content.sums.byOrigin, content.sums.hash)
     }
 
-    /// That of entries that are there already, in any order.
+    /// Creates an index of existing entries, given in any order.
     convenience init(key: KeyedHash.Key, of entries: [Entry]) {
         if let content = Content(entries, key: key) {
             self.init(key: key, content)
@@ -41,7 +43,7 @@ final class ReplicaIndex {
         }
     }
 
-    /// The hashes of some entries. Any thread can make them, and those of parts add up to those of the whole.
+    /// The hash sums of some entries. They can be computed on any thread, and partial sums can be added together.
     struct Sums: Sendable {
         fileprivate var byOrigin: [UInt64: OriginSum] = [:]
         fileprivate var hash: UInt64 = 0
@@ -58,14 +60,14 @@ final class ReplicaIndex {
         }
     }
 
-    /// What the index of some entries holds. Any thread can make it.
+    /// Prebuilt index content, which can be computed on any thread.
     struct Content: Sendable {
         fileprivate let dots: OrderedTree<EntryDotOrder>
         fileprivate let sums: Sums
 
-        /// Nil when two entries have one dot, as they do only when a peer lies.
+        /// Fails if two entries have the same dot, which only a misbehaving peer can cause.
         init?(_ entries: [Entry], _ sums: Sums) {
-            // A session tells them in this order.
+            // A sync session usually delivers entries in dot order already.
             let sorted =
                 Self.ascend(entries)
                 ? entries
@@ -98,7 +100,7 @@ final class ReplicaIndex {
 
     func remove(_ entry: Entry) {
         let probe = entry.version.dot.sortBytes
-        // Two entries can have one dot when a peer lies; each leaves only the place it holds.
+        // A misbehaving peer can give two entries the same dot. Remove the tree element only if it is this entry.
         if dots.find(probe) === entry { dots.remove(probe) }
         let value = Self.hash(of: entry, key)
         hash &-= value
@@ -108,10 +110,10 @@ final class ReplicaIndex {
         sums[entry.version.origin] = sum.entries == 0 ? nil : sum
     }
 
-    /// Puts an entry in the place of one with the same version.
+    /// Replaces the entry that has the same version.
     func replace(by entry: Entry) { dots.insert(entry) }
 
-    /// The entries from a dot on, in the order of dots, until `body` gives false.
+    /// Visits the entries in dot order, starting at `dot`, until `body` returns false.
     func forEach(from dot: Dot, _ body: (Entry) -> Bool) { dots.forEach(from: dot.sortBytes, body) }
 
     fileprivate static func hash(of entry: Entry, _ key: KeyedHash.Key) -> UInt64 {
@@ -126,16 +128,16 @@ final class ReplicaIndex {
         return hash.value()
     }
 
-    /// What is wrong with the tree; nil when nothing is.
+    /// Returns a description of the first violated tree invariant, or nil if there is none.
     func checkInvariants() -> String? { dots.checkInvariants() }
 }
 
-/// Entries by dot.
+/// Orders entries by dot.
 enum EntryDotOrder: TreeOrder {
     static func sortBytes(of element: Entry) -> SortBytes { SortBytes(element.version.dot.sortBytes) }
 }
 
-/// Tombstones by dot.
+/// Orders tombstones by dot.
 enum TombstoneDotOrder: TreeOrder {
     static func sortBytes(of element: Tombstone) -> SortBytes { SortBytes(element.version.dot.sortBytes) }
 }

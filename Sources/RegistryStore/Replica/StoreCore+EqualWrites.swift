@@ -7,7 +7,8 @@
 extension StoreCore {
     /// How an equal write is ordered against operations of other nodes.
     enum EqualWriteOrder {
-        /// It is not: there are no other nodes, a source owns the entry, or this node's clock is wrong.
+        /// No ordering is needed or possible: there are no other nodes, a source owns the entry, or this node's clock
+        /// is wrong.
         case unordered
         case newVersion
         case recordedTime

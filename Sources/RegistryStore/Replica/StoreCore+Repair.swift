@@ -1,13 +1,13 @@
 extension StoreCore {
-    /// Takes over what the sender of a repair shows and remembers, known here or not; per key the greatest version
-    /// stays.
+    /// Merges the entries and tombstones of a repair session, even if the causal context already contains them. The
+    /// greatest version of each key wins.
     ///
-    /// Where that is this node's own, and the sender has heard of it (`heard`) and shows something older all the same,
-    /// the sender has lost it. It is written anew, so that the sender hears of it once more, and is not dropped at the
-    /// end of the session: neither a write nor a removal is taken back.
+    /// If the local version is greater and the sender has seen it (`heard`) but still sent an older one, the sender has
+    /// lost it. The local entry or tombstone then gets a new version, so that it is replicated again and survives the
+    /// end of the session. A repair thus never reverts a write or a removal.
     mutating func repair(_ operations: [RemoteOperation], heard: CausalContext, now: Moment) -> Outcome {
         merge(operations, now: now) { core, operation in
-            // Beyond the last number this node has given, an own operation is a lie.
+            // An operation with this process's origin and a sequence number that it has not issued yet is bogus.
             operation.version.origin != core.clock.origin || operation.version.sequence <= core.clock.sequence
         } settle: { core, operation, current, batch in
             guard operation.value != nil else { return }

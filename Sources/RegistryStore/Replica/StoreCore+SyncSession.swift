@@ -1,7 +1,9 @@
 extension StoreCore {
-    /// Removes entries that the sender of a reset session knew and does not have, from a dot on, at most `steps` of
-    /// them looked at. Those whose lease is kept up here are written anew: the client renews them, and nobody knows any
-    /// more whether they had been deleted or had only seemed to run out.
+    /// Removes entries that the sender of a reset session has seen but no longer has, examining at most `steps` entries
+    /// from `start` on.
+    ///
+    /// Entries whose client is still renewing the lease here are rewritten instead, because it is no longer known
+    /// whether they were deleted or only appeared to expire.
     mutating func drop(
         from start: Dot, context: CausalContext, live: DotSet, steps: Int, now: Moment
     ) -> (outcome: Outcome, resume: Dot?, reasserted: Int) {
@@ -47,13 +49,13 @@ extension StoreCore {
         return (stale, resume)
     }
 
-    /// Whether this node counts the lease of an entry and it has not run out.
+    /// Returns whether this node owns the entry's lease and its deadline has not passed.
     func runsHere(_ entry: Entry, now: Moment) -> Bool {
         entry.lease != nil && leases.isHome(entry.deadlineSlot)
             && leases.deadlines.deadline(entry.deadlineSlot) > now.monotonic
     }
 
-    /// Takes over the sender's context at the end of a whole session, all origins at once.
+    /// Merges the sender's context, for all origins together, at the end of a complete session.
     mutating func join(_ rows: [SyncOrigin], _ joined: CausalContext, isReset: Bool, now: Moment) {
         if isReset { resetsJoined += 1 }
         for row in rows where row.origin != clock.origin && joined.origins[row.origin] != nil {
@@ -69,9 +71,9 @@ extension StoreCore {
         lastSync = now.monotonic
     }
 
-    // MARK: Origins that have come to an end
+    // MARK: Idle origins
 
-    /// How long an origin without entries and tombstones is remembered.
+    /// How long an origin without entries or tombstones is retained, in milliseconds.
     private var originKeep: Int64 { limits.tombstoneMilliseconds &+ 24 * 3_600_000 }
 
     private static let sweepInterval: Int64 = 60_000
@@ -86,7 +88,8 @@ extension StoreCore {
         return found
     }
 
-    /// Forgets origins that have had neither entry nor tombstone for long enough. Looks once a minute: O(origins).
+    /// Discards origins that have had no entries or tombstones for long enough. Scans at most once a minute, in
+    /// O(origins).
     mutating func forgetIdleOrigins(now: Moment) {
         guard replica != nil, now.monotonic >= lastSweep &+ Self.sweepInterval else { return }
         lastSweep = now.monotonic
@@ -107,8 +110,9 @@ extension StoreCore {
 
     // MARK: Leases
 
-    /// Whether the lease of an entry runs here because its owner wrote or renewed it, not because this process gave it
-    /// time after a start or a pause. What only seems to run must not come back once others have ended it.
+    /// Returns whether the entry's lease is running here because its client wrote or renewed it, and not merely because
+    /// of the extension after a restart or pause. An entry that was only extended must not be resurrected once other
+    /// nodes have expired it.
     func isKeptUp(_ entry: Entry, now: Moment) -> Bool {
         runsHere(entry, now: now)
             && leases.deadlines.deadline(entry.deadlineSlot) &- leases.length(entry.deadlineSlot) > gaveTimeAt

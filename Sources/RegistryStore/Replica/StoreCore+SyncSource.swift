@@ -1,42 +1,44 @@
-/// The sender's side of a session: what the receiver knew when it asked, and how far the walk has come. A value: the
-/// store is locked only while a page is made.
+/// The sender's state in a sync session: the receiver's context and the position of the scan. It is a value, so the
+/// store is locked only while a page is built.
 ///
-/// The walk goes in rounds. The first gives what the receiver lacks; each further one what has been written since the
-/// one before began. A round that begins and ends in one page is the last: with it, under the same lock, goes the
-/// context, of which nothing is then unsent.
+/// The scan runs in rounds. The first sends what the receiver lacks, and each later one sends what was written since
+/// the previous round began. A round that starts and ends within one page is the last. The sender's context is added to
+/// that page under the same lock, so it covers no unsent operation.
 package struct SyncSource: Sendable {
     /// The receiver's context when the session began.
     let peer: CausalContext
     let isReset: Bool
-    /// Everything is sent, whatever the receiver knows of.
+    /// Whether everything is sent, regardless of the receiver's context.
     let isRepair: Bool
     /// `StoreCore.resetsJoined` when the session began.
     let resetsJoined: Int
-    /// What need not be sent in this round.
+    /// The operations that this round can skip.
     var covered: CausalContext
     /// The sender's context when the round began.
     var atStart: CausalContext
     var stage: Stage
     var nextNumber = 0
-    /// Rounds begun.
+    /// The number of rounds started.
     var rounds = 1
 
-    /// Rounds of one session. Each further one is as long as what was written during the one before, so that few are
-    /// needed, unless there are entries here that the own context does not know of, which every round sends again.
+    /// The maximum number of rounds per session.
+    ///
+    /// A round only covers the writes made during the previous one, so few are normally needed. The limit matters if
+    /// some entries are missing from this node's own context, because every round sends those again.
     static let roundsMax = 64
 
-    /// Looks at the trees in the last page of a session.
+    /// The most tree elements visited for the last page of a session.
     static let lastStepsMax = 32_768
 
     enum Stage: Sendable {
-        /// Naming the entries there are.
+        /// Listing the dots of live entries, for a reset.
         case live(Dot)
         case entries(Dot)
         case tombstones(Dot)
         case finished
     }
 
-    /// Whether the last page has been made.
+    /// Whether the last page has been built.
     package var isFinished: Bool {
         if case .finished = stage { return true }
         return false
@@ -48,13 +50,14 @@ extension Dot {
 }
 
 extension StoreCore {
-    /// Begins to tell a peer what it lacks.
+    /// Opens the sending side of a sync session.
     ///
     /// - Parameters:
-    ///   - isRepair: resets the peer, and sends what it knows of too.
-    ///   - delta: for tests: false or true whatever has been forgotten.
+    ///   - isRepair: Whether to reset the peer and also send the operations that it has already seen.
+    ///   - delta: For tests: forces a delta (true) or a reset (false), regardless of discarded tombstones.
     func openSync(to peer: CausalContext, isRepair: Bool = false, delta: Bool? = nil) -> SyncSource {
-        // Also for a peer that knows nothing yet: until the session ends, others may tell it what was removed long ago.
+        // Reset even a peer with an empty context: during the session, other nodes may send it entries that were
+        // removed long ago.
         let isReset = isRepair || !(delta ?? remembersAll(peer))
         return SyncSource(
             peer: peer, isReset: isReset, isRepair: isRepair, resetsJoined: resetsJoined,
@@ -62,14 +65,14 @@ extension StoreCore {
             stage: isReset ? .live(.first) : .entries(.first))
     }
 
-    /// Whether every removal that the peer lacks is remembered here.
+    /// Returns whether this node still has the tombstone of every removal that the peer lacks.
     func remembersAll(_ peer: CausalContext) -> Bool {
         guard !tombstones.hasLostFloors else { return false }
         return tombstones.floors.allSatisfy { origin, floor in peer.completeHead(origin: origin) >= floor }
     }
 
-    /// The next page: at most `operationsMax` operations and about `bytesMax` bytes, of which one operation may be
-    /// more. Nil after the last. O(page) and one look-up per gap of the receiver.
+    /// Returns the next page, or nil after the last. A page has at most `operationsMax` operations and exceeds
+    /// `bytesMax` by at most one operation. O(page size), plus one lookup per gap in the receiver's context.
     func nextPage(of source: inout SyncSource, operationsMax: Int, bytesMax: Int) -> SyncPage? {
         guard !source.isFinished else { return nil }
         var page = SyncPage(number: source.nextNumber)
@@ -100,8 +103,8 @@ extension StoreCore {
                     source.atStart = wholeContext
                     source.stage = .entries(.first)
                     beganHere = true
-                    // This round can end the session only within this page: there is room for two looks at each origin
-                    // that one knows of, in both trees.
+                    // This round can end the session only if it fits in this page. Allow enough steps for two visits
+                    // per known origin in each of the two trees.
                     budget.steps = SyncSource.lastStepsMax
                 }
             case .finished: return nil
@@ -119,7 +122,7 @@ extension StoreCore {
     private func finish(_ source: inout SyncSource, _ page: SyncPage) -> SyncPage {
         var page = page
         source.stage = .finished
-        // The list of a reset was made before what another reset removed here meanwhile.
+        // A reset's live list is stale if this node was itself reset during the session.
         let isSound = source.isReset ? source.resetsJoined == resetsJoined : remembersAll(source.peer)
         page.end = isSound ? .complete(rows(of: wholeContext)) : .void
         return page
@@ -133,19 +136,19 @@ extension StoreCore {
         }
     }
 
-    // MARK: Walks
+    // MARK: Scanning
 
-    /// What a page may still hold.
+    /// The remaining capacity of a page.
     private struct SyncBudget {
         var operations: Int
         var bytes: Int
-        /// Looks at the trees, so that gaps without entries do not hold the lock for long.
+        /// The remaining tree visits. This limits the lock hold even when the scan finds nothing to send.
         var steps = 4096
 
         var isSpent: Bool { operations <= 0 || bytes <= 0 || steps <= 0 }
     }
 
-    /// Names the dots of entries from `dot` on. Gives where to go on; nil at the end.
+    /// Adds the dots of live entries to the page, starting at `dot`. Returns the dot to resume from, or nil at the end.
     private func nameLive(from dot: Dot, in page: inout SyncPage, _ budget: inout SyncBudget) -> Dot? {
         var resume: Dot?
         var live: [DotRange] = []
@@ -158,7 +161,7 @@ extension StoreCore {
             }
             if let last = live.last, last.origin == dot.origin, last.sequences.upperBound == dot.sequence &- 1 {
                 live[live.count - 1].sequences = last.sequences.lowerBound...dot.sequence
-                // Within a range a dot costs next to nothing on the wire.
+                // Extending a range adds almost nothing to the encoded size.
                 budgetLeft.steps -= 1
             } else {
                 live.append(DotRange(origin: dot.origin, sequences: dot.sequence...dot.sequence))
@@ -192,8 +195,8 @@ extension StoreCore {
         }
     }
 
-    /// Walks what lies at dots that the peer lacks: along the tree while it does, and with one look-up over each
-    /// stretch that it knows. Gives where to go on; nil at the end.
+    /// Collects the operations that the peer lacks, skipping each range that it already has with a single lookup.
+    /// Returns the dot to resume from, or nil at the end.
     private func collect(
         from start: Dot, lackedBy peer: CausalContext, in page: inout SyncPage, _ budget: inout SyncBudget,
         walk: (Dot, (Dot, () -> RemoteOperation) -> Bool) -> Void
@@ -232,7 +235,7 @@ extension StoreCore {
 
     // MARK: Operations
 
-    /// The last word on a key: its entry or its tombstone.
+    /// Returns a key's entry or tombstone as an operation.
     func operation(_ namespace: Namespace, _ key: [UInt8]) -> RemoteOperation? {
         if let entry = entry(namespace, key: key) { return operation(of: entry) }
         return tombstones.find(namespace, key).map { Self.operation(of: $0) }

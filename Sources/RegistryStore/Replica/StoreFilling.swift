@@ -1,60 +1,62 @@
 import Basics
 
-/// What a session brings to a store that has nothing yet. It is held here, as entries, until the session ends, and then
-/// fills the store at once: that costs a part of merging one operation after the other. Others use the store meanwhile,
-/// but for the last step (`StoreCore.fill`).
+/// Buffers a sync session's operations for an empty store, then loads them in bulk, which is much faster than merging
+/// them one by one.
+///
+/// The store's lock is held only for the final step (`StoreCore.fill`).
 struct StoreFilling: Sendable {
-    /// Entries held at most, and about so many octets of them; what the session brings beyond that is merged. The last
-    /// step takes about a second with so many.
+    /// The most entries, and approximate bytes, to buffer. The rest of the session is merged normally. At this size,
+    /// the final step takes about a second.
     static let entriesMax = 1 << 18
     static let bytesMax = 256 << 20
-    /// Entries from which on two processors make the indexes sooner than one.
+    /// The number of entries from which building the indexes in parallel is faster.
     private static let longCount = 10_000
 
-    /// That of the batch that they will be, the store's before it, and the process that takes them over.
+    /// The revision that the loaded batch will have, the store's revision before it, and this process's origin.
     let revision: Int64
     let revisionBefore: Int64
     let origin: UInt64
     private let maker: EntryMaker
     private let limits: RegistryLimits
-    /// Entries of each page on their way, in the order of the pages.
+    /// The pages whose entries are being built in the background, in order.
     private var pages: [Ahead<FilledPage>] = []
     private var parts: [Part] = []
     private var places: [Namespace: Int] = [:]
-    /// Where the last one went.
+    /// The index in `parts` of the most recently used namespace.
     private var place = 0
     private(set) var leases: [Lease] = []
     private var slots: [LeaseID: UInt32] = [:]
     private var skipped: [ObjectIdentifier: SkippedValue] = [:]
     private var sums = ReplicaIndex.Sums()
-    /// Removals, and what may not be taken over.
+    /// Removals and invalid operations, which go through a normal merge afterwards.
     private var others: [RemoteOperation] = []
     private var context: CausalContext
     private var greatestTime: UInt64 = 0
     private var count = 0
-    /// Octets of the entries: at most, and once they are made.
+    /// The size of the entries in bytes: an upper bound known in advance, and the actual total once they are built.
     private var bytesTold = 0
     private var bytes = 0
-    /// Something is not as it can be where nobody lies: what is held has to be merged.
+    /// Whether the operations are inconsistent, which only a misbehaving peer can cause. They must then be merged
+    /// normally.
     private var isOdd = false
 
-    /// Entries of one namespace.
+    /// The buffered entries of one namespace.
     private struct Part {
         let space: EntrySpace
-        /// As they came.
+        /// The entries in arrival order.
         var entries: [Entry] = []
-        /// In the order of keys, but for the pages, which came one after the other.
+        /// The entries of each page sorted by key, concatenated in page order.
         var sorted: [Entry] = []
     }
 
-    /// A lease as the greatest of its operations says; its place is its slot.
+    /// A lease as described by its operation with the greatest version. Its index in `leases` is its slot.
     struct Lease {
         var lease: RemoteOperation.RemoteLease
         var version: Version
         let namespace: Namespace
     }
 
-    /// For the core as it is now, which must be blank.
+    /// Creates a buffer for the current state of `core`, which must be blank.
     init(_ core: borrowing StoreCore) {
         revision = core.nextRevision
         revisionBefore = core.revision
@@ -66,9 +68,9 @@ struct StoreFilling: Sendable {
 
     var isFull: Bool { count >= Self.entriesMax || bytesTold >= Self.bytesMax }
 
-    // MARK: Holding
+    // MARK: Buffering
 
-    /// Takes in the operations of one page. What they mean other threads find out while the next page is on its way.
+    /// Buffers the operations of one page. Their entries are built in the background while the next page is in transit.
     mutating func add(_ operations: [RemoteOperation], now: Moment) {
         var drafts: [EntryMaker.Draft] = []
         drafts.reserveCapacity(operations.count)
@@ -97,7 +99,7 @@ struct StoreFilling: Sendable {
             })
     }
 
-    /// Entries of a page from which on another thread makes them.
+    /// The number of entries in a page from which they are built on a background thread.
     private static let longPage = 128
 
     private mutating func findPart(of namespace: Namespace) {
@@ -123,7 +125,7 @@ struct StoreFilling: Sendable {
         return slot
     }
 
-    /// Waits for the entries of all pages. To be called before those below.
+    /// Waits until the entries of all pages are built. Call this before using `operations` or `stock()`.
     mutating func settle() {
         for page in pages {
             let page = page.take()
@@ -138,9 +140,9 @@ struct StoreFilling: Sendable {
         pages = []
     }
 
-    // MARK: The end
+    // MARK: Finishing
 
-    /// All that is held, to be merged.
+    /// All buffered operations, for falling back to a normal merge.
     var operations: [RemoteOperation] {
         parts.flatMap { $0.entries.map { operation(of: $0) } } + others
     }
@@ -151,7 +153,7 @@ struct StoreFilling: Sendable {
             lease: entry.lease.map { _ in leases[Int(entry.deadlineSlot)].lease })
     }
 
-    /// What fills a store; nil when what is held has to be merged.
+    /// Builds the indexes for a bulk load. Returns nil if the operations must be merged normally instead.
     func stock() -> StoreStock? {
         guard !isOdd, count > 0 else { return nil }
         var stock = StoreStock(
@@ -159,7 +161,7 @@ struct StoreFilling: Sendable {
             greatestTime: greatestTime, bytes: bytes, rest: others)
         stock.changes.reserveCapacity(count)
         var hasKey = [Bool](repeating: false, count: leases.count)
-        // The other indexes are made meanwhile.
+        // Build the replica index in the background while the other indexes are built here.
         let all = parts.count == 1 ? parts[0].entries : parts.flatMap(\.entries)
         let ahead = maker.replicaKey.map { _ in
             Ahead(isLong: count >= Self.longCount) { [sums] in ReplicaIndex.Content(all, sums) }
@@ -172,7 +174,7 @@ struct StoreFilling: Sendable {
             addition.add(latest)
             index.take(addition)
             stock.contested += addition.contested
-            // A lease of one key that two have.
+            // Give up if two keys use the same single-entry lease.
             let isSound = latest.allSatisfy { entry in
                 guard entry.lease != nil else { return true }
                 let slot = Int(entry.deadlineSlot)
@@ -196,7 +198,7 @@ struct StoreFilling: Sendable {
         return stock
     }
 
-    /// Of entries in the order of their keys, the one that was written last of each key.
+    /// Returns the latest version of each key. `entries` must be sorted by key.
     private static func latest(_ entries: [Entry]) -> [Entry] {
         var latest: [Entry] = []
         for entry in entries {
@@ -210,18 +212,18 @@ struct StoreFilling: Sendable {
     }
 }
 
-/// Makes entries of other nodes' operations, on any thread.
+/// Builds entries from remote operations. Usable from any thread.
 struct EntryMaker: Sendable {
     let reader: ValueReader
-    /// Nil: no sums are made.
+    /// The key for the replica hash sums, or nil to skip them.
     let replicaKey: KeyedHash.Key?
     let revision: Int64
 
-    /// What an entry has that its operation does not say.
+    /// The local data that an entry needs in addition to its operation.
     struct Draft: Sendable {
-        /// The operation's place in its page.
+        /// The operation's index in its page.
         let operation: Int
-        /// Where the entry belongs.
+        /// The index of the entry's namespace in `StoreFilling.parts`.
         let place: Int
         let space: EntrySpace
         let slot: UInt32
@@ -265,13 +267,13 @@ struct EntryMaker: Sendable {
     }
 }
 
-/// The entries of a page.
+/// The entries built from one page.
 struct FilledPage: Sendable {
-    /// Entries of one namespace that came one after the other.
+    /// Consecutive entries of one namespace.
     struct Run: Sendable {
         let place: Int
         var entries: [Entry] = []
-        /// The same in the order of keys.
+        /// The same entries, sorted by key.
         var sorted: [Entry] = []
     }
 
@@ -281,39 +283,39 @@ struct FilledPage: Sendable {
     var bytes = 0
 }
 
-/// Entries with their indexes, ready to be the content of a store.
+/// Entries with prebuilt indexes, ready to be loaded into an empty store.
 struct StoreStock {
     let revision: Int64
     let revisionBefore: Int64
     let origin: UInt64
-    /// By slot.
+    /// The leases, indexed by slot.
     let leases: [StoreFilling.Lease]
     let context: CausalContext
     let greatestTime: UInt64
-    /// Of all entries, about.
+    /// The estimated size of all entries.
     let bytes: Int
-    /// To be merged afterwards: removals, and what will be refused.
+    /// Removals and invalid operations, to be merged after the load.
     var rest: [RemoteOperation]
-    /// Entries whose ids others have as well. Who gets them is found out when all the others are there.
+    /// Entries with contested IDs. They are inserted individually after all the others.
     var contested: [Entry] = []
     var indexes: [NamespaceIndex] = []
-    /// In the order of namespaces and keys.
+    /// The changes, sorted by namespace and key.
     var changes: [Change] = []
-    /// By the place of their change.
+    /// Values that could not be decoded, keyed by their change's index.
     var skipped: [Int: SkippedValue] = [:]
     var replica: ReplicaIndex?
 }
 
 extension StoreCore {
-    /// Whether nothing was here since the start of the process.
+    /// Whether the store has been empty since the process started.
     var isBlank: Bool {
         entryCount == 0 && tombstones.count == 0 && leases.slotCount == 0 && context.origins.isEmpty && !isMirror
     }
 
-    /// Takes entries over as one batch; nil when there is no room for them, or the store is not as it was when they
-    /// were made ready.
+    /// Loads prebuilt entries as one batch. Returns nil if they exceed a limit or the store has changed since they were
+    /// prepared.
     mutating func fill(with stock: StoreStock, now: Moment) -> Outcome? {
-        // Where nothing has happened since, the number that would have been the next is free.
+        // If nothing has happened since, the revision chosen in advance is still unused.
         guard isBlank, revision == stock.revisionBefore, clock.origin == stock.origin,
             (replica == nil) == (stock.replica == nil), stock.leases.count <= leases.slotsMax,
             stock.changes.count + stock.contested.count <= limits.remoteEntries,
@@ -329,7 +331,7 @@ extension StoreCore {
             _ = leases.takesHome(slot, of: held.version)
             leases.start(slot, length: lease.milliseconds, suspended: lease.isSuspended, now: now)
         }
-        // Its hashes are there already.
+        // Disable the replica index during the loop: the prebuilt one already includes these entries.
         replica = nil
         for index in stock.indexes {
             add(index)
@@ -344,24 +346,26 @@ extension StoreCore {
         context.join(stock.context)
         clock.observe(stock.greatestTime, unix: now.unix)
         var batch = beginBatch(revision: stock.revision)
-        // There were none.
+        // A blank store has no tombstones to update.
         batch.hasTombstones = true
         batch.changes = stock.changes
         batch.skipped = stock.skipped
         for entry in stock.contested { add(entry, to: space(entry.namespace), &batch) }
-        // Of an entry that was written again without it.
+        // Release leases that only a superseded version of an entry used.
         for slot in 0..<UInt32(stock.leases.count) where leases.owner(slot).isEmpty { leases.release(slot) }
         return commit(batch, now: now)
     }
 }
 
 extension Registry {
-    /// Whether nothing was in the store since the start of the process.
+    /// Whether the store has been empty since the process started.
     package var isBlank: Bool { locked { $0.core.isBlank } }
 
-    /// Takes over what a session holds (`beginSession(mayHold:)`), when it comes to no end.
+    /// Applies the operations that a session has buffered (see `beginSession(mayHold:)`). Call this when abandoning a
+    /// session.
     ///
-    /// - Returns: what was done, without the operations that a blank store was filled with: their number is beside it.
+    /// - Returns: The merge result, and the number of entries loaded in bulk. Those are not included in the result's
+    ///   `fresh` operations.
     @discardableResult
     package func takeHeld(of session: inout SyncSession) -> (receipt: MergeReceipt, filled: Int) {
         guard var filling = session.filling else { return (.nothing(revision: revision), 0) }
@@ -379,7 +383,7 @@ extension Registry {
         return (receipt, stock.changes.count)
     }
 
-    /// Operations merged while the store is locked.
+    /// The number of operations merged per lock hold.
     private static let mergedAtOnce = 1024
 
     private func merge(inParts operations: [RemoteOperation]) -> MergeReceipt {

@@ -1,30 +1,31 @@
-/// A part of a session in which one node tells another what that one lacks. The session counts only when all its parts
-/// have arrived: `Registry.receive`.
+/// One page of a sync session, in which a node sends another the operations that it lacks. The session completes only
+/// when all pages have arrived (see `Registry.receive`).
 package struct SyncPage: Hashable, Sendable {
-    /// From 0.
+    /// The page number, starting at 0.
     package var number: Int
-    /// In page 0: how the receiver has to treat what it has.
+    /// The kind of session. Set only in page 0.
     package var opening: SyncOpening?
-    /// Of a reset session: dots of entries that the sender shows.
+    /// In a reset session, dots of the sender's live entries.
     package var live: [DotRange] = []
     package var operations: [RemoteOperation] = []
-    /// In the last page.
+    /// The session's result. Set only in the last page.
     package var end: SyncEnd?
 
     package init(number: Int) { self.number = number }
 }
 
-/// How a session begins.
+/// The kind of a sync session.
 package enum SyncOpening: Hashable, Sendable {
-    /// The sender remembers every removal that the receiver lacks.
+    /// The sender has tombstones for all removals that the receiver lacks.
     case delta
-    /// It does not: what the receiver shows, and this context names, and no page's `live` does, has been removed.
+    /// The sender has discarded tombstones that the receiver lacks. An entry at the receiver has been removed if this
+    /// context contains it and no page's `live` lists it.
     case reset([SyncOrigin])
-    /// A reset for a receiver that asked for a repair: all that the sender shows and remembers follows, whatever the
-    /// receiver knows of.
+    /// A reset that the receiver requested as a repair. All of the sender's entries and tombstones follow, regardless
+    /// of the receiver's context.
     case repair([SyncOrigin])
 
-    /// What a reset or a repair names.
+    /// The sender's context for a reset or repair, or nil for a delta.
     package var context: [SyncOrigin]? {
         switch self {
         case .delta: nil
@@ -33,22 +34,23 @@ package enum SyncOpening: Hashable, Sendable {
     }
 }
 
-/// How a session ends.
+/// The result of a sync session, as reported by the sender.
 package enum SyncEnd: Hashable, Sendable {
-    /// Whoever has taken over all pages knows of all these operations.
+    /// The sender's final context. A receiver that has applied all pages may merge it into its own.
     case complete([SyncOrigin])
-    /// A removal that the receiver lacks was forgotten meanwhile: begin a new session.
+    /// The session is invalid, for example because the sender discarded a tombstone that the receiver lacks. Start a
+    /// new one.
     case void
 }
 
-/// One origin of a context as it travels.
+/// One origin of a causal context, as sent between nodes.
 package struct SyncOrigin: Hashable, Sendable {
     package var origin: UInt64
     package var head: UInt64
-    /// Ascending and below the head.
+    /// The missing sequence ranges, ascending and below the head.
     package var gaps: [ClosedRange<UInt64>]
     package var floor: UInt64
-    /// How long the origin has had neither entry nor tombstone at the sender; nil when it has one.
+    /// How long the origin has had no entries or tombstones at the sender, or nil if it has any.
     package var idleMilliseconds: Int64?
 
     package init(
@@ -63,7 +65,7 @@ package struct SyncOrigin: Hashable, Sendable {
 }
 
 extension CausalContext {
-    /// The context of rows that a peer sent; nil when a row makes no sense. Origins beyond the bound are left out.
+    /// Builds a context from a peer's rows. Fails if a row is invalid. Origins beyond the limit are dropped.
     package init?(checking rows: [SyncOrigin], limits: RegistryLimits) {
         self.init(limits: limits)
         for row in rows {

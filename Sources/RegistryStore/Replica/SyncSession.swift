@@ -1,34 +1,36 @@
-/// The receiver's side of a session. What it gathers counts only once every page from the first to the last has been
-/// taken over: there is no way to join less. `Registry.beginSession` makes one.
+/// The receiver's state in a sync session, created by `Registry.beginSession`.
+///
+/// The sender's context is merged only after every page has been applied. There is deliberately no way to merge part of
+/// it.
 package struct SyncSession: Sendable {
-    /// Pages that may arrive before the ones they follow.
+    /// How far ahead of the next expected page a page may arrive.
     static let pagesAheadMax = 64
-    /// Ranges of dots that a reset may name: as many as a store has entries by default.
+    /// The most dot ranges that a reset may list, equal to the default entry limit.
     static let liveMax = 1 << 22
 
-    /// All pages below this number have been taken over.
+    /// All pages below this number have been applied.
     private(set) var nextNumber = 0
     private var ahead: Set<Int> = []
     private var lastNumber: Int?
-    /// What the receiver knew when the session began: what it asks the sender with.
+    /// The receiver's context when the session began, which is sent as the request.
     package let context: CausalContext
     /// Whether the receiver was rejoining when the session began (`Registry.setRejoining`).
     var isRejoining = false
-    /// Whether a repair was asked for. Its pages come in order, or not at all.
+    /// Whether a repair was requested. Its pages must arrive in order.
     package let isRepair: Bool
     private let limits: RegistryLimits
-    /// What a reset began with; nil in a delta session.
+    /// The sender's context at the start of a reset, or nil in a delta session.
     private(set) var resetContext: CausalContext?
-    /// Whether the sender gives the repair that was asked for; an older one sends an ordinary session.
+    /// Whether the sender is performing the requested repair. An older version sends an ordinary session instead.
     package private(set) var isRepairing = false
     private(set) var live: [DotRange] = []
     private(set) var end: SyncEnd?
-    /// The sender's context in the end; nil when the end is void.
+    /// The sender's final context, or nil if the session is void.
     private(set) var endContext: CausalContext?
-    /// Operations that this node could not take over.
+    /// The number of operations that this node rejected.
     var refused = 0
     private(set) var isOver = false
-    /// What has come for a blank store, until it is filled.
+    /// The buffer for bulk-loading a blank store, until it is applied.
     var filling: StoreFilling?
 
     init(context: CausalContext, isRepair: Bool = false, limits: RegistryLimits) {
@@ -37,12 +39,12 @@ package struct SyncSession: Sendable {
         self.limits = limits
     }
 
-    /// The context as the sender is asked with it.
+    /// The context in the form that is sent to the peer.
     package var rows: [SyncOrigin] {
         context.sorted.map { SyncOrigin(origin: $0.origin, head: $0.known.head, gaps: $0.known.gaps, floor: 0) }
     }
 
-    /// Whether a page is new and has a place; notes it when so. After an error the session is as it was.
+    /// Validates and records a page. Returns false for a duplicate. If it throws, the session is unchanged.
     mutating func admit(_ page: SyncPage) throws(SyncError) -> Bool {
         guard !isOver else { throw .sessionIsOver }
         guard page.number >= 0, (page.number == 0) == (page.opening != nil) else { throw .malformed }
@@ -77,7 +79,7 @@ package struct SyncSession: Sendable {
         return context
     }
 
-    /// Whether all pages are there.
+    /// Whether all pages have arrived.
     var isWhole: Bool { lastNumber.map { nextNumber == $0 + 1 } ?? false }
 
     mutating func close() {
@@ -86,37 +88,38 @@ package struct SyncSession: Sendable {
     }
 }
 
-/// Why a page was not taken over. The session goes on with the right one.
+/// Why a page was rejected. The session can continue with a valid page.
 package enum SyncError: Error, Hashable, Sendable {
-    /// It contradicts another page, or names a context that cannot be.
+    /// The page contradicts another page or has an invalid context.
     case malformed
-    /// It comes before too many others.
+    /// Too many earlier pages are still missing.
     case pageTooFarAhead
-    /// Its session has ended.
+    /// The session has already ended.
     case sessionIsOver
 }
 
-/// What a page of a session did.
+/// The result of applying one page of a sync session.
 package struct SyncProgress: Sendable {
-    /// What it brought stays, whatever becomes of the session.
+    /// The merged changes. They remain in effect even if the session later fails.
     package var receipt: MergeReceipt
     package var state: State
-    /// Operations that a blank store was filled with; they are not among the receipt's.
+    /// The number of entries loaded in bulk into a blank store. They are not among the receipt's `fresh` operations.
     package var filled = 0
-    /// Entries that a reset session removed.
+    /// The number of entries that a reset removed.
     package var dropped = 0
-    /// Entries that a reset session would have removed, had their leases not been running here: written anew.
+    /// The number of entries that a reset rewrote instead of removing, because their leases are still being renewed
+    /// here.
     package var reasserted = 0
 
     package enum State: Hashable, Sendable {
         /// Pages are missing.
         case open
-        /// All pages are there and the sender's context has been joined.
+        /// All pages have arrived and the sender's context has been merged.
         case complete
         /// Ended without joining the context: the sender forgot a tombstone meanwhile, or the discard handler refused.
         case void
-        /// Over, and nothing joined: this node could not take over so many operations, which would be lost if it said
-        /// that it had.
+        /// Ended without joining the context, because this node rejected this many operations. Joining would mark them
+        /// as applied, and they would never be sent again.
         case refused(Int)
     }
 

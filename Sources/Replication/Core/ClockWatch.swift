@@ -1,41 +1,42 @@
 package import RegistryStore
 
-/// How far this node's wall clock is from the others', by the times that their digests carry, and whether it may still
-/// make versions.
+/// Estimates the skew of this node's wall clock from the timestamps in peers' digests, and decides whether the node may
+/// still write.
 package struct ClockWatch: Sendable {
-    /// Beyond this many milliseconds an operator is warned.
+    /// The skew in milliseconds above which the operator is warned.
     package static let warnAt: Int64 = 500
-    /// Beyond this many the node makes no versions.
+    /// The skew in milliseconds above which writes are fenced.
     package static let fenceAt: Int64 = 5000
-    /// A fenced node is free again below this.
+    /// The skew in milliseconds below which the fence is lifted.
     package static let freeAt: Int64 = 4500
-    /// How long a peer's word counts.
+    /// How long a sample remains valid, in milliseconds.
     static let window: Int64 = 60_000
     static let samplesMax = 16
     static let peersMax = 4096
 
     package enum Verdict: Hashable, Sendable {
-        /// Nobody to compare with, or all is well.
+        /// The skew is small, or there is no peer to compare with.
         case fine
         case warn(offset: Int64)
-        /// `Registry.setFence` with this.
+        /// Pass the value to `Registry.setFence`.
         case fence(WriteFence)
     }
 
-    /// Whether the node goes on writing whatever its clock shows (`--allow-skew`).
+    /// Whether to allow writes regardless of skew (`--allow-skew`).
     var allowsSkew: Bool
     private var samples: [String: [Sample]] = [:]
     private var isFenced = false
 
     private struct Sample: Sendable {
         let at: Int64
-        /// The peer's wall clock minus this node's monotonic one: it stays right when this node's wall clock is set.
+        /// The peer's wall clock minus this node's monotonic clock, which stays valid if the local wall clock is
+        /// stepped.
         let difference: Int64
     }
 
     package init(allowsSkew: Bool) { self.allowsSkew = allowsSkew }
 
-    /// Takes in what a peer's clock showed when it sent something that has just arrived.
+    /// Records the send timestamp of a message that has just arrived.
     package mutating func heard(from peer: String, sentUnix: Int64, now: Moment) {
         guard samples[peer] != nil || samples.count < Self.peersMax else { return }
         let difference = sentUnix.subtractingReportingOverflow(now.monotonic)
@@ -49,9 +50,10 @@ package struct ClockWatch: Sendable {
         samples.filter { now &- $0.at < Self.window }
     }
 
-    /// The median of the peers' clocks minus this node's, in milliseconds; nil when nobody was heard lately. Of each
-    /// peer the sample counts that was the shortest time on its way. With one peer nobody can say whose clock is wrong;
-    /// with two the lesser difference counts.
+    /// Returns the median of the peers' clocks minus this node's in milliseconds, or nil without recent samples.
+    ///
+    /// Each peer contributes its sample with the lowest transit time. With one peer it is unknown whose clock is wrong.
+    /// With an even number, the middle offset closer to zero is used.
     package func offset(now: Moment) -> Int64? {
         let offsets = samples.values.compactMap { recent($0, now: now.monotonic).map(\.difference).max() }
             .compactMap { offset(of: $0, now: now) }.sorted()
@@ -66,8 +68,8 @@ package struct ClockWatch: Sendable {
         return offset.overflow ? nil : offset.partialValue
     }
 
-    /// When this node's clock showed what a peer's did, for a time that the peer's clock showed when it sent something
-    /// that has just arrived: of all that is known of the peer's clock, by what makes the message the youngest.
+    /// Converts a peer's send timestamp to this node's wall clock. Of all recent offsets for the peer, and zero, it
+    /// uses the one that makes the message youngest.
     package func ownTime(of sentUnix: Int64, from peer: String, now: Moment) -> Int64 {
         let offsets = recent(samples[peer] ?? [], now: now.monotonic).compactMap { offset(of: $0.difference, now: now) }
         let times = ([0] + offsets).compactMap { offset -> Int64? in
@@ -77,7 +79,7 @@ package struct ClockWatch: Sendable {
         return times.max() ?? sentUnix
     }
 
-    /// What follows; to be asked once a second or so.
+    /// Evaluates the current skew. Call this about once a second.
     package mutating func verdict(now: Moment) -> Verdict {
         samples = samples.filter { !recent($0.value, now: now.monotonic).isEmpty }
         guard let offset = offset(now: now) else {

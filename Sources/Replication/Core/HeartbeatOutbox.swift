@@ -1,9 +1,9 @@
 import RegistryStore
 
-/// Heartbeats on their way to the nodes that count the leases: collected for a moment, sent in batches, repeated until
-/// they are answered, given up in the end.
+/// Forwards heartbeats to the lease owners. They are collected briefly, sent in batches, retried until acknowledged and
+/// finally abandoned.
 struct HeartbeatOutbox: Sendable {
-    /// By target in byte order.
+    /// Sorted by target name, bytewise.
     private var waiting: [(target: String, heartbeats: [LeaseID: Int64])] = []
     private var flying: [Batch] = []
     private var nextBatch: UInt64 = 1
@@ -12,7 +12,7 @@ struct HeartbeatOutbox: Sendable {
     private struct Batch: Sendable {
         let number: UInt64
         let target: String
-        /// When each heartbeat came.
+        /// Each lease with the arrival time of its heartbeat.
         let heartbeats: [(id: LeaseID, at: Int64)]
         let sentAt: Int64
         var repeats = 0
@@ -22,7 +22,7 @@ struct HeartbeatOutbox: Sendable {
         }
     }
 
-    /// What a tick brought.
+    /// The result of one tick.
     struct Sending {
         var frames: [LeaseEffect] = []
         var abandoned: [RenewFrame.Renewal] = []
@@ -31,7 +31,7 @@ struct HeartbeatOutbox: Sendable {
         var unanswered = 0
     }
 
-    /// False when too much is waiting for answers.
+    /// Queues a heartbeat. Returns false if too many batches are unacknowledged.
     mutating func add(
         _ heartbeat: ForwardedHeartbeat, for target: String, _ settings: LeaseKeeperSettings
     ) -> Bool {
@@ -45,7 +45,7 @@ struct HeartbeatOutbox: Sendable {
         return true
     }
 
-    /// The heartbeats of a batch for leases that its target does not count. An answer from anybody else says nothing.
+    /// Completes a batch and returns the heartbeats that its target refused. Responses from any other node are ignored.
     mutating func answered(
         _ number: UInt64, by sender: String, refused: [LeaseID], now: Int64
     ) -> [RenewFrame.Renewal] {

@@ -1,51 +1,51 @@
 package import RegistryStore
 
-/// What happens to a node's keeper of leases.
+/// An input to `LeaseKeeper`.
 package enum LeaseEvent: Sendable {
-    /// The members of the cluster that are alive and speak this protocol, this node included.
+    /// The live members that speak this protocol, including this node.
     case members([String])
-    /// Time passes; every 50 to 100 ms, and before anything else after a pause.
+    /// Sent every 50 to 100 ms, and before any other event after a stall.
     case tick
-    /// Heartbeats that came here for leases of others (`Registry.takeHeartbeats`).
+    /// Heartbeats received here for leases that other nodes own (`Registry.takeHeartbeats`).
     case heartbeats([ForwardedHeartbeat])
-    /// A batch of heartbeats of another node has renewed what this node counts (`Registry.renewForwarded`), but not
-    /// what is in `refused` (`RenewFrame.renewals`).
+    /// A peer's heartbeat batch was applied to the leases that this node owns (`Registry.renewForwarded`). `refused`
+    /// holds the rest (`RenewFrame.renewals`).
     case renewed(batch: UInt64, from: String, refused: [RenewFrame.Renewal])
-    /// Another node has answered a batch.
+    /// A peer responded to a heartbeat batch.
     case answered(RenewAnswerFrame, from: String)
-    /// Own leases that have run out (`Registry.dueLeases`), and how many there are and are preserved
-    /// (`Registry.ownLeases`); while `preserves`, also when none is due.
+    /// This node's overdue leases (`Registry.dueLeases`), with the number it owns and preserves (`Registry.ownLeases`).
+    /// While `preserves` is true, send this even if none is due.
     case due([DueLease], ownCount: Int, preservedCount: Int = 0)
-    /// A node that leaves says how long its leases run.
+    /// A leaving node reported the remaining time of its leases.
     case handover([Handover], from: String)
-    /// This node leaves.
+    /// This node is leaving.
     case leaving
 }
 
-/// What a keeper of leases wants done.
+/// An action that `LeaseKeeper` asks its driver to perform.
 package enum LeaseEffect: Hashable, Sendable {
     /// Sends a frame to a member.
     case send(Frame, to: String)
-    /// `Registry.adopt`. After a session with `syncWith`, if that is given: it may know that the lease has ended.
+    /// Calls `Registry.adopt`. If `syncWith` is set, syncs with that peer first, because it may know that the lease has
+    /// expired.
     case adopt([LeaseID], syncWith: String?)
-    /// `Registry.expire`.
+    /// Calls `Registry.expire`.
     case expire([LeaseID], of: String)
-    /// `Registry.preserve`: they are over, and do not end yet.
+    /// Calls `Registry.preserve` for overdue leases that must not expire yet.
     case preserve([LeaseID], of: String)
-    /// `Registry.endPreserving`: this node does not count them any more.
+    /// Calls `Registry.endPreserving`, because this node no longer tracks that owner's leases.
     case endPreserving(of: String)
-    /// `Registry.extendLeases(afterPause:)`, before anything is expired.
+    /// Calls `Registry.extendLeases(afterPause:)`. This must happen before anything expires.
     case extendOwn(afterPause: Int64)
 }
 
-/// What a keeper of leases reads of its node's registry.
+/// The read-only view of the registry that `LeaseKeeper` needs.
 package protocol LeaseBook {
-    /// Names of nodes that count leases.
+    /// Returns the names of the nodes that own leases.
     func homes() -> [String]
     func leases(countedBy home: String) -> [LeaseInfo]
-    /// Those of `ids` that `home` still counts.
+    /// Describes those of `ids` that the given node still owns.
     func describe(_ ids: [LeaseID], countedBy home: String) -> [DueLease]
-    /// Nil when there is none.
     func lease(_ id: LeaseID) -> LeaseInfo?
 }
 

@@ -1,8 +1,8 @@
 import RegistryStore
 
-/// Standing in for homes that are gone.
+/// Acting as the successor of absent lease owners.
 extension LeaseKeeper {
-    /// Notes homes that are not there, and counts the leases of those whose steward this node is.
+    /// Records the absent owners and tracks the leases of those whose successor is this node.
     mutating func lookAfter(_ homes: [String], now: Int64, _ book: some LeaseBook) -> [LeaseEffect] {
         for home in homes where !isAlive(home) && !home.isEmpty && !absent.contains(where: { sameName($0.name, home) })
         {
@@ -17,8 +17,8 @@ extension LeaseKeeper {
         }
     }
 
-    /// Begins to count leases that were not counted yet: each runs its full length and a grace from the moment this
-    /// node saw its home go or first saw the lease; less when the home said what was left. Forgets those that are gone.
+    /// Sets a deadline for each newly seen lease and drops the deadlines of removed ones. A lease gets its full
+    /// duration plus a grace period from now, or less if its owner reported the remaining time in a handover.
     private mutating func stand(inPlace index: Int, for leases: [LeaseInfo], now: Int64) -> [LeaseEffect] {
         guard !leases.isEmpty else { return absent[index].forget() }
         let handed = handedOver.first { sameName($0.home, absent[index].name) }?.deadlines ?? [:]
@@ -35,7 +35,7 @@ extension LeaseKeeper {
         return []
     }
 
-    /// Ends leases of absent homes whose time is over.
+    /// Expires the overdue leases of absent owners.
     mutating func endOver(now: Int64, _ book: some LeaseBook) -> [LeaseEffect] {
         let due = absent.compactMap { home -> DueOfHome? in
             let over = home.deadlines.filter { $0.value <= now }.keys.sorted().prefix(settings.endsMax)
@@ -46,13 +46,14 @@ extension LeaseKeeper {
 
     typealias DueOfHome = (home: String, leases: [DueLease])
 
-    /// Ends what may end; what is preserved comes up again.
+    /// Expires the overdue leases that preservation allows. Preserved leases come due again later.
     ///
-    /// - Parameter own: how many leases this node counts, and how many of them are preserved, when these are its own;
-    ///   nil for those of absent homes.
+    /// - Parameter own: For this node's own leases, how many it owns and how many are preserved. Nil for leases of
+    ///   absent owners.
     mutating func end(_ due: [DueOfHome], own: (count: Int, preserved: Int)?, now: Int64) -> [LeaseEffect] {
         let all = due.flatMap(\.leases)
-        // Together: of a service that several homes have instances of, the last one is kept as well.
+        // Decide for all owners together, so that the last instance of a service that spans several owners is preserved
+        // too.
         let ending = Set(preserver?.admit(all, own: own, now: now) ?? all.map(\.id))
         return due.flatMap { home, leases in
             let ended = leases.map(\.id).filter(ending.contains)
@@ -63,7 +64,7 @@ extension LeaseKeeper {
                 for id in ended { absent[index].deadlines[id] = nil }
                 if !kept.isEmpty { absent[index].isPreserved = true }
             }
-            // Those that are preserved already were not renewed: that they are is not said again.
+            // A lease that is still marked as preserved has not been renewed, so it needs no new mark.
             let fresh = kept.filter { !$0.isPreserved }.map(\.id)
             return (ended.isEmpty ? [] : [LeaseEffect.expire(ended, of: home)])
                 + (fresh.isEmpty ? [] : [.preserve(fresh, of: home)])
@@ -72,10 +73,10 @@ extension LeaseKeeper {
 
     // MARK: Leaving
 
-    /// Leases of one message.
+    /// The maximum number of leases per handover frame.
     private static let handoverMax = 100
 
-    /// Tells the node that will be the steward how long the own leases run.
+    /// Sends the remaining time of this node's leases to its successor.
     mutating func leave(_ leases: [LeaseInfo]) -> [LeaseEffect] {
         hasLeft = true
         var effects: [LeaseEffect] = []
@@ -92,10 +93,10 @@ extension LeaseKeeper {
         return effects
     }
 
-    /// Nodes whose words are remembered.
+    /// The maximum number of nodes whose handover is remembered.
     private static let homesMax = 64
 
-    /// Remembers what a home says of its leases as it leaves.
+    /// Records the handover of a leaving owner.
     mutating func take(_ leases: [Handover], from home: String, now: Int64) -> [LeaseEffect] {
         let index = handedOver.firstIndex { sameName($0.home, home) }
         var deadlines = index.map { handedOver[$0].deadlines } ?? [:]

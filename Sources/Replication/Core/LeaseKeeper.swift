@@ -1,54 +1,53 @@
 package import RegistryStore
 
-/// Who counts which lease: the part of a node that passes heartbeats on to the homes of leases, stands in for homes
-/// that are gone, and decides what ends.
+/// Manages lease ownership on one node: forwards heartbeats to lease owners, takes over the leases of absent owners and
+/// decides which leases expire.
 ///
-/// A state machine: events and the time go in, effects come out, in one order on every run. It reads the registry, and
-/// never changes it.
+/// This is a deterministic state machine that turns events and the time into effects. It reads the registry but never
+/// modifies it.
 package struct LeaseKeeper: Sendable {
     let settings: LeaseKeeperSettings
-    /// In byte order, this node included.
+    /// The live members, including this node, sorted bytewise.
     var members: [String]
     var outbox = HeartbeatOutbox()
-    /// Homes that are gone, by name in byte order.
+    /// The absent owners, sorted bytewise by name.
     var absent: [AbsentHome] = []
-    /// What nodes said of their leases before they left.
+    /// The handovers received from leaving nodes.
     var handedOver: [HandedOver] = []
     var preserver: LeasePreserver?
-    /// Since this node said that it leaves, until others are there again: they count what is theirs, and it hears
-    /// nothing of it. So it stands in for nobody.
+    /// True from leaving the cluster until a peer joins again. The other nodes still renew their leases but this node
+    /// does not hear of it, so it must not act as a successor.
     var hasLeft = false
     private var watch: StandstillWatch
     private var nextLook: Int64 = .min
 
     package private(set) var counts = Counts()
 
-    /// Done since the start.
+    /// Counters since the start.
     package struct Counts: Hashable, Sendable {
-        /// Leases that this node became the home of.
+        /// Leases whose ownership this node took.
         package var adopted = 0
-        /// Batches sent, those repeated, and those never answered.
+        /// Heartbeat batches that were sent, retried and never acknowledged.
         package var batches = 0
         package var repeats = 0
         package var unanswered = 0
-        /// Leases that were over and were kept for now, each once.
+        /// Overdue leases that were preserved, each counted once.
         package var preserved = 0
-        /// Leases of absent homes ended here.
+        /// Leases of absent owners that this node expired.
         package var endedAsSteward = 0
-        /// Leases of which was not remembered what their home said when it left, for want of room: they get their
-        /// whole length again.
+        /// Handover entries dropped at the limit. These leases get their full duration again.
         package var handedOverBeyondLimit = 0
     }
 
-    /// A home that is gone, and what is left of its leases as far as this node is its steward.
+    /// An absent owner and, if this node is its successor, the deadlines of its leases.
     struct AbsentHome: Sendable {
         let name: String
-        /// When each lease is over, since this node has become the steward.
+        /// The deadline of each lease, set when this node became the successor.
         var deadlines: [LeaseID: Int64] = [:]
         /// Whether some of them may be preserved here.
         var isPreserved = false
 
-        /// Counts them no more, or anew.
+        /// Clears the deadlines, either to stop tracking the leases or to restart them.
         mutating func forget() -> [LeaseEffect] {
             deadlines = [:]
             guard isPreserved else { return [] }
@@ -57,10 +56,10 @@ package struct LeaseKeeper: Sendable {
         }
     }
 
-    /// A lease as its home left it.
+    /// The lease deadlines that an owner reported when it left.
     struct HandedOver: Sendable {
         let home: String
-        /// When it was last heard.
+        /// When its last handover frame arrived.
         let at: Int64
         let deadlines: [LeaseID: Int64]
     }
@@ -72,7 +71,7 @@ package struct LeaseKeeper: Sendable {
         preserver = settings.preservation.map { LeasePreserver($0) }
     }
 
-    /// Takes an event at a time. `now` is the registry's clock.
+    /// Handles an event and returns the resulting effects. `now` must come from the registry's clock.
     package mutating func step(_ event: LeaseEvent, now: Moment, book: some LeaseBook) -> [LeaseEffect] {
         switch event {
         case .members(let names): return setMembers(names, now: now.monotonic, book)
@@ -93,7 +92,8 @@ package struct LeaseKeeper: Sendable {
         var effects: [LeaseEffect] = []
         if let pause = watch.look(now: now.monotonic) {
             effects.append(.extendOwn(afterPause: pause))
-            // Who renewed leases of absent homes could not reach this node either.
+            // Heartbeats for leases of absent owners could not reach this node during the stall either, so restart
+            // their deadlines.
             for index in absent.indices { effects += absent[index].forget() }
             nextLook = .min
         }
@@ -112,7 +112,8 @@ package struct LeaseKeeper: Sendable {
 
     // MARK: Members
 
-    /// How long after a home's last words it may be seen to go, for these to count; no longer than the shortest grace.
+    /// How long after a handover the owner's departure may be noticed for the handover to apply. Must not exceed the
+    /// minimum grace period.
     private static let handoverFor: Int64 = 10_000
 
     func isAlive(_ name: String) -> Bool { members.contains { sameName($0, name) } }
@@ -129,7 +130,8 @@ package struct LeaseKeeper: Sendable {
         var effects: [LeaseEffect] = []
         for index in absent.indices where isAlive(absent[index].name) { effects += absent[index].forget() }
         absent = absent.filter { !isAlive($0.name) }
-        // A home may be back before it was seen to be gone, and what it said when it left is no more than its past.
+        // Drop stale handovers. An owner may restart before its departure is noticed, and its old handover then no
+        // longer applies.
         handedOver.removeAll { handed in
             back.contains { sameName($0, handed.home) }
                 || now &- handed.at > Self.handoverFor && gone.contains { sameName($0, handed.home) }
@@ -137,7 +139,7 @@ package struct LeaseKeeper: Sendable {
         return effects + lookAfter(gone, now: now, book)
     }
 
-    /// The node that counts the leases of a home now: itself, or its steward.
+    /// Returns the node responsible for an owner's leases: the owner if it is alive, otherwise its successor.
     func counter(of home: String) -> String {
         isAlive(home) ? home : Rendezvous.steward(of: home, among: members) ?? settings.node
     }
@@ -160,7 +162,7 @@ package struct LeaseKeeper: Sendable {
     private mutating func answer(
         _ batch: UInt64, to sender: String, _ refused: [RenewFrame.Renewal], _ book: some LeaseBook
     ) -> [LeaseEffect] {
-        // The first heartbeat for a lease of an absent home makes its steward the home.
+        // The first heartbeat for a lease of an absent owner makes the successor its owner.
         let taken = refused.filter { renewal in
             book.lease(renewal.id).map { !isAlive($0.home) && sameName(counter(of: $0.home), settings.node) } ?? false
         }
@@ -170,12 +172,12 @@ package struct LeaseKeeper: Sendable {
         ]
     }
 
-    /// Adopts leases for their heartbeats, but not for those that came longer ago than the lease runs, since somebody
-    /// stood still: whoever counts it has ended it, and it would come back.
+    /// Takes ownership of the leases that these heartbeats renew. Skips heartbeats older than their lease's duration,
+    /// as after a stall: the owner has already expired such a lease, and adopting it would resurrect it.
     private mutating func adopt(
         _ heartbeats: [RenewFrame.Renewal], syncWith peer: String?, _ book: some LeaseBook
     ) -> [LeaseEffect] {
-        // So long it takes until it is clear that a home does not answer.
+        // The time it takes to establish that an owner is not responding.
         let delay = settings.adoptAfter &+ settings.pauseMin
         let ids = heartbeats.filter { $0.ageMilliseconds <= max(book.lease($0.id)?.lengthMilliseconds ?? 0, delay) }
             .map(\.id)
@@ -185,7 +187,7 @@ package struct LeaseKeeper: Sendable {
         return [.adopt(ids, syncWith: peer)]
     }
 
-    /// Whether leases are kept when too many are over at once, from now on.
+    /// Sets the preservation rules, or turns preservation off with nil.
     package mutating func setPreservation(_ rules: Preservation?) {
         guard preserver?.rules != rules else { return }
         preserver = rules.map { LeasePreserver($0) }
@@ -194,12 +196,12 @@ package struct LeaseKeeper: Sendable {
 
     package var preservation: Preservation? { preserver?.rules }
 
-    /// Whether leases whose time is over are being kept.
+    /// Whether overdue leases are currently being preserved.
     package var preserves: Bool { preserver?.isPaused ?? false }
 
     mutating func noteHandedOverBeyondLimit(_ count: Int) { counts.handedOverBeyondLimit += count }
 
-    /// - Parameter preserved: those that were not preserved before.
+    /// - Parameter preserved: The number of newly preserved leases.
     mutating func noteEnded(_ count: Int, preserved: Int, isOwn: Bool) {
         counts.preserved += preserved
         if !isOwn { counts.endedAsSteward += count }

@@ -1,28 +1,29 @@
-/// How a node counts leases in a cluster. All times in milliseconds.
+/// The configuration of a `LeaseKeeper`. All times are in milliseconds.
 package struct LeaseKeeperSettings: Sendable {
     /// This node's name.
     package var node: String
-    /// What a lease gets beyond its length when its home is gone: this, or half its length when that is more.
+    /// The minimum grace period for a lease whose owner is absent. The grace period is this or half the lease duration,
+    /// whichever is greater.
     package var graceMin: Int64 = 10_000
-    /// How often heartbeats are passed on.
+    /// How often heartbeats are forwarded.
     package var batchInterval: Int64 = 250
-    /// Heartbeats of one batch.
+    /// The maximum number of heartbeats per batch.
     package var batchMax = 1000
-    /// When a batch without an answer is repeated, after it was first sent.
+    /// When an unacknowledged batch is retried, measured from its first transmission.
     package var repeats: [Int64] = [250, 500, 1000]
-    /// When this node becomes the home of leases whose home does not answer.
+    /// How long to wait for an owner's response before taking over its leases.
     package var adoptAfter: Int64 = 2000
-    /// Batches that may be without an answer.
+    /// The maximum number of unacknowledged batches.
     package var batchesMax = 256
-    /// How often a steward looks for leases of homes that are gone.
+    /// How often a successor scans for leases of absent owners.
     package var lookInterval: Int64 = 5000
-    /// A pause between two ticks that is looked at as a standstill of the process.
+    /// The shortest gap between two ticks that counts as a process stall.
     package var pauseMin: Int64 = 1000
-    /// Leases of absent homes that are asked about at once.
+    /// The maximum number of overdue leases handled per absent owner and tick.
     package var endsMax = 2000
-    /// Leases of all homes together of which is remembered what their homes said when they left.
+    /// The maximum number of handover entries remembered across all owners.
     package var handedOverMax = 262_144
-    /// Nil when every lease ends when its time is over.
+    /// The preservation rules, or nil to expire every lease on time.
     package var preservation: Preservation?
 
     package init(node: String, preservation: Preservation? = nil) {
@@ -33,18 +34,21 @@ package struct LeaseKeeperSettings: Sendable {
     func grace(_ length: Int64) -> Int64 { max(graceMin, length / 2) }
 }
 
-/// When leases do not end although their time is over, because so many at once mean that something else is wrong.
+/// The thresholds for preserving overdue leases. Mass expiry more likely indicates a network problem than dead
+/// instances.
 package struct Preservation: Hashable, Sendable {
-    /// Own leases: more than this share of them, and more than `leasesMin`, over within `window`.
+    /// This node's leases are preserved when more than this percentage, and more than `leasesMin`, become overdue
+    /// within `window`.
     package var leasesPercent = 15
     package var leasesMin = 5
-    /// Members: more than this share of them gone within `window`, or all.
+    /// Leases of absent owners are preserved when more than this percentage of members, or all peers, disappear within
+    /// `window`.
     package var membersPercent = 30
     package var window: Int64 = 60_000
-    /// Of a service's instances, this share or `instancesMin` end within `window`, whichever is more.
+    /// At most this percentage of a service's instances, or `instancesMin` if that is more, expires within `window`.
     package var instancesPercent = 15
     package var instancesMin = 5
-    /// After so long leases end at the rate of `instancesPercent` all the same.
+    /// The maximum preservation time in milliseconds. After it, leases expire at the rate of `instancesPercent`.
     package var max: Int64 = 3_600_000
 
     package init() {}

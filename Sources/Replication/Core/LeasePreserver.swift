@@ -1,19 +1,19 @@
 import RegistryStore
 
-/// Keeps leases whose time is over when too many are over at once: then more likely something stands between the
-/// clients and this node than that all of them have died. After Eureka's idea.
+/// Delays expiry when too many leases are overdue at the same time, like Eureka's self-preservation. A network problem
+/// between the clients and this node is then more likely than all of them dying.
 struct LeasePreserver: Sendable {
     let rules: Preservation
-    /// How many own leases ran out within the window, each once.
+    /// How many of this node's leases became overdue within the window, each counted once.
     private var lapses: [(at: Int64, count: Int)] = []
-    /// Since when own leases are kept.
+    /// When preservation of this node's leases began.
     private var ownSince: Int64?
     private var alive = 1
-    /// Members that went within the window and have not come back.
+    /// The members that disappeared within the window and have not returned.
     private var gone: [(at: Int64, name: String)] = []
-    /// Since when leases of absent homes are kept, and how many members there were before.
+    /// When preservation of absent owners' leases began, and the member count before that.
     private var orphans: (since: Int64, membersBefore: Int)?
-    /// Ends of each service within the window.
+    /// The expiry times of each service's instances within the window.
     private var ends: [ServiceName: [Int64]] = [:]
 
     private struct ServiceName: Hashable, Sendable {
@@ -25,14 +25,15 @@ struct LeasePreserver: Sendable {
 
     var isPaused: Bool { ownSince != nil || orphans != nil }
 
-    /// Leases of homes that went are not over yet: whether they are to be kept shows at once, not when they are.
+    /// Updates the member list. Preservation for absent owners is decided now, when they disappear, and not when their
+    /// leases come due.
     mutating func sawMembers(_ names: [String], gone went: [String], now: Int64) {
         forget(now)
         gone.removeAll { member in names.contains { sameName($0, member.name) } }
         gone += went.map { (now, $0) }
         alive = names.count
         if let orphans {
-            // Members that come back end it, or new ones in their place.
+            // Preservation ends when enough members return or are replaced.
             let isEnough = alive * 100 >= orphans.membersBefore * (100 - rules.membersPercent)
             if alive > 1, isEnough { self.orphans = nil }
         } else if !gone.isEmpty {
@@ -41,14 +42,14 @@ struct LeasePreserver: Sendable {
         }
     }
 
-    /// Those leases that may end now.
+    /// Returns the leases that may expire now.
     ///
-    /// - Parameter own: how many leases this node counts, and how many of them are preserved, when it counts these; nil
-    ///   when it is the steward of their home.
+    /// - Parameter own: For this node's own leases, how many it owns and how many are preserved. Nil when it acts as a
+    ///   successor.
     mutating func admit(_ due: [DueLease], own: (count: Int, preserved: Int)?, now: Int64) -> [LeaseID] {
         forget(now)
         let since = if let own { ownPause(due, own, now: now) } else { orphans?.since }
-        // Own leases kept for long enough go all the same, but for the last ones.
+        // After the maximum time, leases expire anyway, except for the last of each service.
         if let since, now &- since < rules.max { return [] }
         var admitted: [LeaseID] = []
         var ending: [ServiceName: Int] = [:]
@@ -67,18 +68,18 @@ struct LeasePreserver: Sendable {
     }
 
     private mutating func ownPause(_ due: [DueLease], _ own: (count: Int, preserved: Int), now: Int64) -> Int64? {
-        // What is preserved comes up again and again, and has lapsed once.
+        // A preserved lease comes due repeatedly, but counts only once.
         let fresh = due.count { !$0.isPreserved }
         if fresh > 0 { lapses.append((now, fresh)) }
         let lapsed = lapses.reduce(0) { $0 + $1.count }
         let many = max(rules.leasesMin, own.count * rules.leasesPercent / 100)
         if ownSince == nil, lapsed > many { ownSince = now }
-        // Renewed leases are not over any more; once few are, clients are back.
+        // Renewed leases are no longer overdue. Once few remain overdue, the clients are back.
         if ownSince != nil, lapsed <= many, own.preserved + fresh <= many { ownSince = nil }
         return ownSince
     }
 
-    /// - Parameter ending: instances that the same call has admitted, which `serviceCount` still counts.
+    /// - Parameter ending: The instances already admitted in this pass, which `serviceCount` still includes.
     private mutating func mayEnd(
         _ lease: DueLease, _ ending: inout [ServiceName: Int], isPaused: Bool, now: Int64
     ) -> Bool {
@@ -86,11 +87,11 @@ struct LeasePreserver: Sendable {
         let name = ServiceName(namespace: lease.namespace, service: Array(service.utf8))
         let alsoNow = ending[name] ?? 0
         if isPaused, lease.serviceCount - alsoNow <= lease.instances { return false }
-        // The share is of what there was before the window's ends.
+        // The percentage applies to the instance count before the expiries in this window.
         let recent = ends[name]?.count ?? 0
         let before = lease.serviceCount - alsoNow + recent
         let share = max(rules.instancesMin, before * rules.instancesPercent / 100)
-        // A lease ends as a whole, even when it alone has more instances than that.
+        // A lease expires as a whole, even if its instances alone exceed the allowance.
         guard recent == 0 || recent + lease.instances <= share else { return false }
         ends[name, default: []] += [Int64](repeating: now, count: lease.instances)
         ending[name] = alsoNow + lease.instances

@@ -1,9 +1,9 @@
 package import RegistryStore
 
-/// Which node does something for another: the one with the greatest hash of both names. When a node comes or goes, only
-/// what it does or did moves.
+/// Rendezvous hashing: picks the member with the highest hash of both names. When a member joins or leaves, only its
+/// own assignments change.
 package enum Rendezvous {
-    /// The node among `members` that counts the leases of `home` while that one is gone; nil when there is nobody.
+    /// Returns the member that takes over the leases of the given absent owner, or nil if there is no other member.
     package static func steward(of home: String, among members: [String], key: KeyedHash.Key = .shared) -> String? {
         var best: (score: UInt64, name: String)?
         for name in members where !sameName(name, home) {
@@ -18,8 +18,8 @@ package enum Rendezvous {
     }
 }
 
-/// Whether two nodes have one name: byte for byte.
+/// Compares two node names bytewise.
 func sameName(_ a: String, _ b: String) -> Bool { a.utf8.elementsEqual(b.utf8) }
 
-/// The order of names, by bytes.
+/// Orders two node names bytewise.
 func precedes(_ a: String, _ b: String) -> Bool { a.utf8.lexicographicallyPrecedes(b.utf8) }

@@ -1,14 +1,14 @@
 package import RegistryStore
 
-/// A message between regdns nodes: `d0`, version and flags, kind, body, extensions. It travels as a user message of the
-/// membership layer, or on a stream.
+/// A replication message between regdns nodes: the byte `d0`, version and flags, kind, body and extensions. It is sent
+/// as a memberlist user message or on a stream.
 package struct Frame: Hashable, Sendable {
     package var body: Body
-    /// Fields that a later version added, as it wrote them.
+    /// Optional trailing fields, preserved verbatim.
     package var extensions: [FrameExtension]
 
     package enum Body: Hashable, Sendable {
-        /// Operations in any order. They claim nothing but themselves.
+        /// Operations in any order. They imply nothing about other operations.
         case delta([RemoteOperation])
         case digest(DigestFrame)
         case want(WantFrame)
@@ -18,7 +18,7 @@ package struct Frame: Hashable, Sendable {
         case hello(HelloFrame)
         case page(session: UInt64, SyncPage)
         case bye(ByeFrame)
-        /// A kind of a later version: skipped. The bytes after the kind.
+        /// A kind from a later version, with the bytes after the kind. Receivers skip it.
         case unknown(kind: UInt8, [UInt8])
     }
 
@@ -35,9 +35,9 @@ package struct Frame: Hashable, Sendable {
         case digest, want, renew, renewAnswer, handover, hello, page, bye
     }
 
-    // MARK: Composing
+    // MARK: Encoding
 
-    /// The bytes of the frame: one encoding per value.
+    /// Returns the canonical encoding of the frame.
     package func encoded() -> [UInt8] {
         var writer = ByteWriter()
         writer.byte(Self.firstByte)
@@ -95,9 +95,9 @@ package struct Frame: Hashable, Sendable {
         return kind.rawValue
     }
 
-    // MARK: Parsing
+    // MARK: Decoding
 
-    /// Reads a frame; whatever the bytes, it ends soon and takes memory in proportion to their number.
+    /// Decodes a frame. Time and memory are proportional to the input size, whatever its content.
     package init(decoding bytes: [UInt8]) throws(FrameError) {
         guard let first = bytes.first else { throw .short(offset: 0) }
         guard first == Self.firstByte else { throw .notAFrame }
@@ -150,7 +150,7 @@ package struct Frame: Hashable, Sendable {
     }
 }
 
-/// A field that this version does not know. Types ascend within a frame.
+/// An optional trailing field of a frame. Extensions are ordered by ascending type.
 package struct FrameExtension: Hashable, Sendable {
     package var type: UInt64
     package var bytes: [UInt8]
@@ -160,7 +160,7 @@ package struct FrameExtension: Hashable, Sendable {
         self.bytes = bytes
     }
 
-    /// Of a want: a repair is asked for. Who does not know it sends an ordinary session.
+    /// Marks a want as a repair request. A peer that does not support it responds with an ordinary session.
     package static let repair = FrameExtension(type: 1, bytes: [])
 }
 

@@ -1,13 +1,13 @@
 package import RegistryStore
 
-/// What a node has, and its clock, by which others estimate how far theirs is off.
+/// A summary of a node's replica, with a timestamp that peers use to estimate clock skew.
 package struct DigestFrame: Hashable, Sendable {
-    /// Unix milliseconds when it was sent.
+    /// The send time in Unix milliseconds.
     package var clock: Int64
     package var summary: ReplicaSummary
-    /// By ascending origin; nil in the short form.
+    /// Per-origin details in ascending order, or nil in the short form.
     package var origins: [ReplicaDigest.Origin]?
-    /// Whether further origins are told by other frames.
+    /// Whether the list of origins is split across several frames.
     package var isPart: Bool
 
     package init(
@@ -20,9 +20,9 @@ package struct DigestFrame: Hashable, Sendable {
     }
 }
 
-/// Asks for a session: what the asker has.
+/// Requests a sync session. `context` describes what the requester already has.
 package struct WantFrame: Hashable, Sendable {
-    /// Chosen by the asker; on every page of the answer.
+    /// An ID chosen by the requester and echoed on every page.
     package var session: UInt64
     package var context: [SyncOrigin]
 
@@ -32,17 +32,17 @@ package struct WantFrame: Hashable, Sendable {
     }
 }
 
-/// Heartbeats of leases that the receiver counts.
+/// A batch of heartbeats for leases that the receiver owns.
 package struct RenewFrame: Hashable, Sendable {
-    /// Of the sender; the answer names it.
+    /// The sender's batch number, echoed in the response.
     package var batch: UInt64
-    /// Hybrid time of the sender when it was sent, so that an old recording is worth nothing.
+    /// The sender's hybrid logical clock at send time, which makes a replayed frame useless.
     package var hlc: UInt64
     package var renewals: [Renewal]
 
     package struct Renewal: Hashable, Sendable {
         package var id: LeaseID
-        /// How long ago the heartbeat came.
+        /// How long before sending the heartbeat arrived.
         package var ageMilliseconds: Int64
 
         package init(id: LeaseID, ageMilliseconds: Int64) {
@@ -57,9 +57,9 @@ package struct RenewFrame: Hashable, Sendable {
         self.renewals = renewals
     }
 
-    /// The heartbeats for some leases, as old as they are now.
+    /// Returns the renewals for `ids`, with the transit time added to their ages.
     ///
-    /// - Parameter sentUnix: when it was sent, by this node's clock.
+    /// - Parameter sentUnix: The send time on this node's clock.
     package func renewals(of ids: [LeaseID], sentUnix: Int64, now: Moment) -> [Renewal] {
         let wanted = Set(ids)
         return renewals.filter { wanted.contains($0.id) }.map { renewal in
@@ -69,7 +69,7 @@ package struct RenewFrame: Hashable, Sendable {
     }
 }
 
-/// Acknowledges a batch of heartbeats, but for leases that this node does not count.
+/// Acknowledges a heartbeat batch. `refused` lists the leases that the responder does not own.
 package struct RenewAnswerFrame: Hashable, Sendable {
     package var batch: UInt64
     package var refused: [LeaseID]
@@ -80,7 +80,7 @@ package struct RenewAnswerFrame: Hashable, Sendable {
     }
 }
 
-/// A lease whose home is leaving, for its steward.
+/// The remaining time of a lease, sent by a leaving owner to its successor.
 package struct Handover: Hashable, Sendable {
     package var id: LeaseID
     package var remainingMilliseconds: Int64
@@ -93,7 +93,7 @@ package struct Handover: Hashable, Sendable {
 
 /// The first frame of a stream, in either direction.
 package struct HelloFrame: Hashable, Sendable {
-    /// Versions of frames that the node reads.
+    /// The frame versions that the node can read.
     package var versions: ClosedRange<UInt8>
     package var node: String
     package var origin: UInt64
@@ -119,19 +119,19 @@ package struct HelloFrame: Hashable, Sendable {
     }
 }
 
-/// The last frame of a side that ends a stream before it has given what it was asked for.
+/// Ends a stream before the request has been served.
 package struct ByeFrame: Hashable, Sendable {
     package var reason: Reason
-    /// When to come back; 0 for no advice.
+    /// When to retry, or 0 if unspecified.
     package var retryMilliseconds: Int64
 
-    /// Later versions may have more.
+    /// Later versions may add reasons.
     package struct Reason: RawRepresentable, Hashable, Sendable {
         package var rawValue: UInt8
 
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-        /// As many sessions as there may be.
+        /// The session limit is reached.
         package static let busy = Reason(rawValue: 1)
         /// The node is being shut down.
         package static let stopping = Reason(rawValue: 2)
@@ -143,7 +143,7 @@ package struct ByeFrame: Hashable, Sendable {
     }
 }
 
-// MARK: Bytes
+// MARK: Encoding and decoding
 
 extension ByteWriter {
     mutating func digest(_ digest: DigestFrame) {

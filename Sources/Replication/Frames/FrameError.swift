@@ -1,14 +1,14 @@
 package import RegistryStore
 
-/// Why bytes are no frame.
+/// An error in decoding a frame.
 package enum FrameError: Error, Hashable, Sendable {
-    /// They end where more was announced.
+    /// The input is truncated.
     case short(offset: Int)
-    /// They do not start with `d0`.
+    /// The input does not start with `d0`.
     case notAFrame
-    /// A version, or flags, that this node does not know: skipped and counted.
+    /// The version or flags are unknown. Such frames are skipped and counted.
     case unknownVersion(UInt8)
-    /// A value that has another, canonical encoding, or that cannot be: which field, and where it ended.
+    /// A field is invalid or not canonically encoded. `offset` is where it ends.
     case malformed(ByteField, offset: Int)
 
     init(_ error: ByteError) {

@@ -1,8 +1,9 @@
 import RegistryStore
 
-// Operations: origins and names (namespaces, homes of leases) once in tables, ascending; then the operations.
+// The encoding of operation lists: sorted tables of origins and of names (namespaces and lease owners), then the
+// operations, which refer to them by index.
 
-/// What stands at the head of an operation.
+/// The bits of an operation's first byte.
 private struct OperationFlags {
     static let kindMask: UInt8 = 3
     static let hasLease: UInt8 = 4
@@ -14,14 +15,14 @@ private struct OperationFlags {
 
 extension ByteWriter {
     mutating func operations(_ operations: [RemoteOperation]) {
-        // Looked at where they lie: a copy counts a reference to each of their texts.
+        // Borrow the elements, because copying one retains each of its strings.
         let operations = operations.span
         var (origins, names): (Set<UInt64>, Set<[UInt8]>) = ([], [])
         for index in operations.indices {
             let last = index > 0 ? index - 1 : nil
             let origin = operations[index].version.origin
             if last.map({ operations[$0].version.origin != origin }) ?? true { origins.insert(origin) }
-            // As bytes: texts that Unicode takes as equal are different names.
+            // Compare bytes, because canonically equivalent strings are different names.
             let namespace = operations[index].namespace
             if last.map({ operations[$0].namespace != namespace }) ?? true { names.insert(Array(namespace.text.utf8)) }
             guard let home = operations[index].lease?.home else { continue }
@@ -76,7 +77,7 @@ extension ByteReader {
         var tables = try OperationTables(&self)
         var operations: [RemoteOperation] = []
         for _ in 0..<(try count()) { operations.append(try operation(&tables)) }
-        // A table that holds more than is used would be a second encoding.
+        // Unused table entries would make the encoding non-canonical.
         guard tables.isUsed else { throw malformed(.table) }
         return operations
     }
@@ -109,7 +110,7 @@ extension ByteReader {
         return operation
     }
 
-    /// Whether the flags go together: leases and values belong to writes, marks of leases to leases.
+    /// Returns whether the flags are consistent: only writes have a lease or value, and lease flags require a lease.
     private static func areSound(_ flags: UInt8, _ kind: OperationKind) -> Bool {
         guard flags < 128 else { return false }
         let ofLease = OperationFlags.isShared | OperationFlags.isSuspended
@@ -119,7 +120,7 @@ extension ByteReader {
     }
 }
 
-/// The places of names in their table. Operations that follow each other mostly have the same.
+/// Maps names to their table indices. Caches the last lookup, because consecutive operations usually share names.
 private struct NamePlaces {
     let table: [[UInt8]]
     private let places: [[UInt8]: Int]
@@ -138,7 +139,7 @@ private struct NamePlaces {
     }
 }
 
-/// The tables of a list of operations.
+/// The origin and name tables of an operation list.
 private struct OperationTables {
     private var origins: [UInt64] = []
     private var names: [String] = []

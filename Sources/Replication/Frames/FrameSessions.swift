@@ -1,9 +1,9 @@
 import RegistryStore
 
-// Contexts, pages of sessions.
+// The encoding of causal contexts and sync pages.
 
 extension ByteWriter {
-    /// Gaps are told by their distance from the end of the one before and by their length.
+    /// Writes a causal context. Each gap is encoded as its distance from the previous gap and its length.
     mutating func context(_ rows: [SyncOrigin]) {
         varint(rows.count)
         for row in rows {
@@ -49,7 +49,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    /// Rows by ascending origin, each as `CausalContext` takes it.
+    /// Reads a causal context, checking that the origins ascend and that each row is valid for `CausalContext`.
     mutating func context() throws(ByteError) -> [SyncOrigin] {
         var rows: [SyncOrigin] = []
         for _ in 0..<(try count()) {
@@ -81,7 +81,8 @@ extension ByteReader {
     mutating func page() throws(ByteError) -> SyncPage {
         var page = SyncPage(number: Int(try int(.session, max: Int64(UInt32.max))))
         let flags = try byte()
-        // A reset needs an opening, a repair a reset, a void end an end; the first page alone opens.
+        // A reset requires an opening, a repair requires a reset and a void end requires an end. Exactly the first page
+        // has an opening.
         guard flags < 32, flags & 3 != 2, flags & 18 != 16, flags & 12 != 8, (flags & 1 == 1) == (page.number == 0)
         else { throw malformed(.session) }
         switch flags & 19 {

@@ -1,11 +1,11 @@
 import FoundationEssentials
 package import Memberlist
 
-/// Peers known last, kept for the next start: a JSON array of `ADDRESS:PORT`.
+/// Persists the most recently known peers for the next start, as a JSON array of `ADDRESS:PORT` strings.
 package struct CandidateFile: Sendable {
     static let bytesMax = 65_536
 
-    /// A file that is there and is none of addresses.
+    /// The file exists but is not a valid address list.
     package struct Malformed: Error, CustomStringConvertible {
         package let path: String
         package var description: String {
@@ -17,7 +17,7 @@ package struct CandidateFile: Sendable {
 
     package init(path: String) { self.path = path }
 
-    /// Empty when there is no file.
+    /// Returns the saved addresses, or an empty list if the file does not exist.
     package func read() throws -> [GossipAddress] {
         guard FileManager.default.fileExists(atPath: path) else { return [] }
         guard let data = FileManager.default.contents(atPath: path), data.count <= Self.bytesMax,

@@ -2,11 +2,11 @@ import FoundationEssentials
 package import Logging
 package import Memberlist
 
-/// Where to look for the cluster.
+/// The sources of peer addresses for joining a cluster.
 package struct JoinSettings: Sendable {
-    /// Asked at the start; those with names, again while nobody is there.
+    /// Dialled at startup. Host names are resolved again periodically.
     package var seeds: [Seed] = []
-    /// Names with SRV records, or with addresses.
+    /// DNS names with SRV or address records.
     package var names: [Seed] = []
     package var directory: MemberDirectory?
     package var candidates: CandidateFile?
@@ -14,16 +14,16 @@ package struct JoinSettings: Sendable {
     package init() {}
 }
 
-/// Finds the cluster and keeps finding it: what seeds, DNS, a shared directory and the last run know is joined. The
-/// core calls those again that it knows and that are missing.
+/// Discovers peers from seeds, DNS, a shared directory and the saved peer list, and keeps joining new ones. The core
+/// itself redials known peers that are missing.
 package actor GossipJoiner {
-    /// Between questions for names while nobody is there, and otherwise.
+    /// The interval between DNS lookups while the node is alone, and otherwise.
     static let namesWhileAlone: Milliseconds = 30_000
     static let namesOtherwise: Milliseconds = 300_000
     static let saveInterval: Milliseconds = 5_000
-    /// Addresses that are dialled at a time.
+    /// The maximum number of addresses dialled per step.
     static let addressesMax = 64
-    /// How often the same absent address is dialled from here; the core does so on its own.
+    /// The minimum interval between dials to the same address. The core also redials independently.
     static let retry: Milliseconds = 30_000
     private static let triedMax = 1_024
 
@@ -42,12 +42,12 @@ package actor GossipJoiner {
     private var saved: [GossipAddress] = []
     /// Why the last attempt to save the peer list failed, so that a lasting failure is logged once.
     private var saveFailure: String?
-    /// When an address was dialled last.
+    /// When each address was last dialled.
     private var tried: [GossipAddress: Milliseconds] = [:]
 
     /// - Parameters:
-    ///   - clock: milliseconds that never go back.
-    ///   - wallClock: milliseconds since 1970, for the shared directory.
+    ///   - clock: A monotonic clock in milliseconds.
+    ///   - wallClock: Unix time in milliseconds, for the shared directory.
     package init(
         _ node: GossipNode, _ settings: JoinSettings, lookup: NameLookup,
         clock: @escaping @Sendable () -> Milliseconds, wallClock: @escaping @Sendable () -> Milliseconds,
@@ -61,7 +61,7 @@ package actor GossipJoiner {
         self.logger = logger
     }
 
-    /// Runs until it is cancelled, or the node has been shut down; then takes this node out of the shared directory.
+    /// Runs until the task is cancelled or the node shuts down, then removes this node from the shared directory.
     package func run() async {
         while !Task.isCancelled {
             do {
@@ -74,10 +74,10 @@ package actor GossipJoiner {
         end()
     }
 
-    /// Does what is due.
+    /// Runs the work that is due.
     ///
-    /// - Returns: when to come again.
-    /// - Throws: `stopped` when the node has been shut down.
+    /// - Returns: The time of the next step.
+    /// - Throws: `stopped` if the node has been shut down.
     package func step() async throws(GossipNodeError) -> Milliseconds {
         let now = clock()
         var found: [GossipAddress] = []
@@ -99,7 +99,7 @@ package actor GossipJoiner {
         var due = [nextNames]
         if settings.directory != nil { due += [nextScan, nextRewrite] }
         if settings.candidates != nil { due.append(nextSave) }
-        // Within the half minute, so that it is seen when the last peer goes.
+        // Wake up within 30 s, to notice when the last peer has gone.
         return min(due.min() ?? now, now + Self.namesWhileAlone)
     }
 
@@ -174,7 +174,7 @@ package actor GossipJoiner {
         guard let file = settings.candidates, nextSave <= now else { return }
         nextSave = now + Self.saveInterval
         let candidates = try await node.candidates()
-        // A node that lost everybody remembers whom it knew.
+        // Do not overwrite the list with an empty one after losing all peers.
         guard candidates != saved, !candidates.isEmpty else { return }
         do {
             try file.write(candidates)

@@ -2,16 +2,16 @@ import FoundationEssentials
 package import Memberlist
 import RegistryStore
 
-/// A directory that members share, with one file for each, as Amalgam8's registries find each other: named like the
-/// member, in it `{"IP", "Port", "Timestamp"}`.
+/// Peer discovery through a shared directory, as in Amalgam8's registry. Each member writes a file named after its
+/// address that contains `{"IP", "Port", "Timestamp"}`.
 package struct MemberDirectory: Sendable {
-    /// After this time without a new time stamp a file counts no more.
+    /// How long after its timestamp a file is valid.
     package static let lifetime: Milliseconds = 30_000
-    /// How often the own file is written.
+    /// How often this node rewrites its file.
     package static let rewrite: Milliseconds = 7_000
-    /// How often the others are read.
+    /// How often the directory is scanned.
     package static let scan: Milliseconds = 5_000
-    /// Files that are looked at.
+    /// The maximum number of files read per scan.
     static let filesMax = 1_024
     static let fileBytesMax = 4_096
 
@@ -37,17 +37,17 @@ package struct MemberDirectory: Sendable {
 
     private var ownFile: String { path + "/" + own.description }
 
-    /// Writes the own file, and the directory before it.
+    /// Writes this node's file, creating the directory if necessary.
     package func write(unixMilliseconds: Milliseconds) throws {
         try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
         let ip = String(own.description.dropLast(":\(own.port)".count)).filter { $0 != "[" && $0 != "]" }
         let entry = Entry(
             ip: ip, port: Int(own.port), timestamp: CivilTime(unixMilliseconds: unixMilliseconds).rfc3339)
-        // At once: whoever reads meanwhile gets the old file or the new one.
+        // Write atomically, so that readers see either the old or the new file.
         try JSONEncoder().encode(entry).write(to: URL(filePath: ownFile), options: .atomic)
     }
 
-    /// Others that are there now. Files that cannot be read count as none: they may be half written.
+    /// Returns the other members with a current file. Unreadable files are skipped, because they may be partly written.
     package func members(unixMilliseconds: Milliseconds) throws -> [GossipAddress] {
         guard FileManager.default.fileExists(atPath: path) else { return [] }
         return try FileManager.default.contentsOfDirectory(atPath: path).sorted().prefix(Self.filesMax)
@@ -57,14 +57,14 @@ package struct MemberDirectory: Sendable {
             }
     }
 
-    /// This node is not there any more.
+    /// Removes this node's file.
     package func remove() throws {
         guard FileManager.default.fileExists(atPath: ownFile) else { return }
         try FileManager.default.removeItem(atPath: ownFile)
     }
 
     private func read(_ file: String, _ now: Milliseconds) -> GossipAddress? {
-        // `UInt` is what the size is where the whole of Foundation is not linked; there it turns into no `Int`.
+        // With FoundationEssentials alone, the size is a `UInt` and does not bridge to `Int`.
         guard let size = try? FileManager.default.attributesOfItem(atPath: file)[.size] as? UInt,
             size <= Self.fileBytesMax, let data = FileManager.default.contents(atPath: file),
             let entry = try? JSONDecoder().decode(Entry.self, from: data),

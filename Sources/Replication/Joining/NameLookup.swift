@@ -3,9 +3,9 @@ package import Memberlist
 package import NIOCore
 import NIOPosix
 
-/// How names become addresses.
+/// The DNS lookups used to resolve seeds.
 package struct NameLookup: Sendable {
-    /// The targets of a name's SRV records, best first; empty when it has none.
+    /// Returns a name's SRV targets in order of preference, or an empty list.
     package var services: @Sendable (_ name: String) async throws -> [(host: String, port: UInt16)]
     /// The IP addresses of a host.
     package var addresses: @Sendable (_ host: String) async throws -> [[UInt8]]
@@ -18,10 +18,10 @@ package struct NameLookup: Sendable {
         self.addresses = addresses
     }
 
-    /// Asks DNS servers, and this machine's own files and resolver for hosts.
+    /// Returns a lookup that queries DNS servers, and also the system resolver for host addresses.
     ///
-    /// - Parameter servers: asked in this order until one answers; empty: names have no SRV records. Evaluated for each
-    ///   name, since they change with the network.
+    /// - Parameter servers: The servers to try in order. If empty, no SRV records are found. Evaluated for each lookup,
+    ///   because the servers change with the network.
     package static func system(servers: @autoclosure @escaping @Sendable () -> [SocketAddress]) -> NameLookup {
         NameLookup(
             services: { try await SeedNames(servers: servers()).services($0) },
@@ -32,7 +32,7 @@ package struct NameLookup: Sendable {
             })
     }
 
-    /// What `getaddrinfo` says first; nil when it knows nothing.
+    /// Returns the first result of `getaddrinfo`, or nil if there is none.
     private static func resolved(_ host: String) async throws -> [UInt8]? {
         try await NIOThreadPool.singleton.runIfActive {
             guard let address = try? SocketAddress.makeAddressResolvingHost(host, port: 1) else { return nil }
@@ -42,7 +42,8 @@ package struct NameLookup: Sendable {
 
     // MARK: Seeds
 
-    /// The addresses of a name of `--join-dns`: its SRV records' targets, or else its own.
+    /// Resolves a `--join-dns` name to the addresses of its SRV targets, or to its own addresses if it has no SRV
+    /// records.
     func members(named name: Seed) async throws -> [GossipAddress] {
         switch name {
         case .address(let address): return [address]
@@ -59,7 +60,7 @@ package struct NameLookup: Sendable {
         }
     }
 
-    /// The addresses of a seed of `--join`.
+    /// Resolves a `--join` seed.
     package func addresses(of seed: Seed) async throws -> [GossipAddress] {
         switch seed {
         case .address(let address): [address]

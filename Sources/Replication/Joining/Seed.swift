@@ -1,14 +1,14 @@
 package import Memberlist
 
-/// Where somebody of the cluster may be found.
+/// An address or host name at which a cluster member may be found.
 package enum Seed: Hashable, Sendable {
     case address(GossipAddress)
     case host(String, port: UInt16)
 
-    /// memberlist's.
+    /// memberlist's default port.
     package static let usualPort: UInt16 = 7_946
 
-    /// What is no `HOST`, `HOST:PORT`, `[IPV6]:PORT` or address.
+    /// The text is not `HOST`, `HOST:PORT`, `[IPV6]:PORT` or an IP address.
     package struct Malformed: Error, Hashable, CustomStringConvertible {
         package let text: String
         package var description: String {

@@ -2,27 +2,27 @@ import DNSClient
 import DNSWire
 import NIOCore
 
-/// What DNS servers say of the names of seeds.
+/// Resolves seed names by querying DNS servers directly.
 struct SeedNames: Sendable {
-    /// No server answered with something usable.
+    /// No server returned a usable response.
     struct NoAnswer: Error, CustomStringConvertible {
         let name: String
         let reason: String
         var description: String { "DNS lookup of \(name) failed: \(reason)" }
     }
 
-    /// How often each server is asked while none answers.
+    /// The maximum number of passes over the server list.
     static let rounds = 2
 
     let servers: [SocketAddress]
 
-    /// SRV targets, least priority first, within one the greater weight.
+    /// Returns the SRV targets by ascending priority, then descending weight.
     func services(_ name: String) async throws -> [(host: String, port: UInt16)] {
         guard !servers.isEmpty else { return [] }
         var found: [SRVData] = []
         for record in try await ask(name, .srv) { found.append(try SRVData(rdata: record.rdata)) }
         let sorted = found.sorted { ($0.priority, $1.weight) < ($1.priority, $0.weight) }
-        // A target "." says that there is no such service (RFC 2782).
+        // The target "." means that the service is not available (RFC 2782).
         return sorted.filter { !$0.target.isRoot }.map { ("\($0.target)", $0.port) }
     }
 
@@ -62,7 +62,7 @@ struct SeedNames: Sendable {
         do {
             return try await server.ask(question, over: .tcp).message
         } catch {
-            // Some of the seeds are enough to find the others.
+            // Use the truncated response: a few seeds are enough to find the rest of the cluster.
             return answer
         }
     }

@@ -1,14 +1,14 @@
 import DequeModule
 import RegistryStore
 
-/// Keys whose last word is to be announced: those announced least first, of these the oldest. A key is queued once,
-/// whatever happens to it; what is sent is its last word at that time.
+/// A queue of keys whose changes must be announced, ordered by fewest sends, then oldest. A key is queued once however
+/// often it changes, and its latest operation at send time is announced.
 struct AnnouncementQueue: Sendable {
     struct Key: Hashable, Sendable {
         let namespace: Namespace
         let key: [UInt8]
 
-        /// What an item takes, about.
+        /// The approximate memory used by a queued key, in bytes.
         var cost: Int { key.count + namespace.text.utf8.count + 96 }
     }
 
@@ -26,11 +26,11 @@ struct AnnouncementQueue: Sendable {
 
     private let bytesMax: Int
     private var items: [Key: Item] = [:]
-    /// By the number of sends. Places whose serial is not their item's are passed over.
+    /// One FIFO per send count. A slot whose serial differs from its item's is stale and is skipped.
     private var levels: [Deque<Place>] = []
-    /// Places of all levels, those passed over included.
+    /// The number of slots in all levels, including stale ones.
     private var placeCount = 0
-    /// Of the last key placed.
+    /// The serial of the most recently added slot.
     private(set) var lastSerial: UInt64 = 0
     private(set) var bytes = 0
 
@@ -38,9 +38,9 @@ struct AnnouncementQueue: Sendable {
 
     var count: Int { items.count }
 
-    /// Queues a key, or begins anew with it when it has a newer last word.
+    /// Queues a key, or resets its send count if `version` is newer.
     ///
-    /// - Returns: false when there is no room.
+    /// - Returns: False if the queue is full.
     mutating func add(_ key: Key, _ version: Version, now: Int64) -> Bool {
         if let item = items[key] {
             guard item.version < version else { return true }
@@ -52,7 +52,7 @@ struct AnnouncementQueue: Sendable {
         return true
     }
 
-    /// Somebody else announces it as well: one send less is needed.
+    /// Counts another node's announcement of the same version as one send.
     mutating func heard(_ key: Key, _ version: Version, limit: Int) {
         guard var item = items[key], item.version == version else { return }
         item.sends += 1
@@ -84,9 +84,9 @@ struct AnnouncementQueue: Sendable {
         if items.removeValue(forKey: key) != nil { bytes -= key.cost }
     }
 
-    /// Gives up what was never sent and waits since before `time`: others have found it by now.
+    /// Drops keys that were queued before `time` and never sent. Peers have found them through digests by now.
     ///
-    /// - Returns: how many.
+    /// - Returns: The number of keys dropped.
     mutating func dropUnsent(before time: Int64) -> Int {
         guard !levels.isEmpty else { return 0 }
         var dropped = 0
@@ -101,11 +101,11 @@ struct AnnouncementQueue: Sendable {
         return dropped
     }
 
-    /// Takes keys out for one message until `accept` says that no more fit; each counts as sent `sends` times.
+    /// Offers keys for one message until `accept` reports that it is full. Each accepted key counts as `sends` sends.
     ///
     /// - Parameters:
-    ///   - serial: keys that were placed later are left for another time, so that one goes out once in a round.
-    ///   - accept: what became of the key: whether it goes into the message.
+    ///   - serial: Keys queued after this serial are skipped, so that a key is sent at most once per round.
+    ///   - accept: Decides whether a key goes into the message.
     mutating func take(sends: Int, limit: Int, through serial: UInt64, _ accept: (Key) -> Acceptance) {
         var sent: [(Key, Item)] = []
         search: for level in levels.indices {
@@ -137,9 +137,9 @@ struct AnnouncementQueue: Sendable {
 
     enum Acceptance {
         case given
-        /// There is no room in this message.
+        /// The message is full.
         case full
-        /// There is nothing to announce of this key.
+        /// The key cannot be announced and is removed from the queue.
         case useless
     }
 

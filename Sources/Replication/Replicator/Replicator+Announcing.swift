@@ -1,12 +1,12 @@
 import RegistryStore
 
-/// Telling others of changes at once, by packets that may be lost.
+/// Announces changes to peers immediately, in best-effort UDP packets.
 extension Replicator {
-    /// Changes looked at by one step; with more, digests tell of the rest.
+    /// The maximum number of changes examined per step. Peers find the rest through digests.
     private static let changesMax = 20_000
     private static let changesAtOnce = 4_096
 
-    /// Queues what happened here since the last look: writes of any door, and ends of leases.
+    /// Queues the local changes since the last call: writes through any API, and lease expiries.
     mutating func collectOwn() {
         collectSilentOperations()
         let revision = registry.revision
@@ -22,13 +22,13 @@ extension Replicator {
             guard seen < Self.changesMax,
                 let batches = try? registry.changes(after: seenRevision, limit: Self.changesAtOnce)
             else {
-                // Too many, or the history is shorter than what happened.
+                // There are too many changes, or the history no longer reaches back that far.
                 counters.announcementsBeyondLimit += 1
                 needsDigests = true
                 seenRevision = revision
                 return
             }
-            // The revision also moves where nothing happens.
+            // The revision can advance without any changes.
             seenRevision = batches.last?.revision ?? revision
             for batch in batches {
                 for change in batch.changes where change.hasNewVersion && change.version.origin == origin {
@@ -57,7 +57,7 @@ extension Replicator {
         if !isQueued { counters.announcementsBeyondLimit += 1 }
     }
 
-    /// How often an announcement is sent: in a cluster of 10 to 99 nodes twice `sendsPerDigit`.
+    /// How many times an announcement is sent: `sendsPerDigit` times the number of digits in the cluster size.
     var sendsMax: Int {
         var digits = 1
         var size = 10
@@ -68,7 +68,7 @@ extension Replicator {
         return digits * settings.sendsPerDigit
     }
 
-    /// Sends what is queued to some peers.
+    /// Sends queued announcements to random peers, within the rate limit.
     mutating func announce() {
         earnAllowance()
         guard !peers.isEmpty else { return }
@@ -94,7 +94,7 @@ extension Replicator {
         allowance = min(allowance + earned, settings.announcedBytesPerSecond)
     }
 
-    /// Peers drawn by lot, each at most once.
+    /// Returns up to `count` distinct random peers.
     mutating func somePeers(_ count: Int) -> [String] {
         guard count < peers.count else { return peers }
         var drawn: [String] = []
@@ -105,7 +105,7 @@ extension Replicator {
         return drawn
     }
 
-    /// A message of the operations that are due, as many as fit; nil when there are none.
+    /// Encodes as many due operations as fit in one message, or returns nil if none are due.
     private mutating func nextAnnouncement(sends: Int, limit: Int, through last: UInt64) -> [UInt8]? {
         var operations: [RemoteOperation] = []
         var message: [UInt8]?
@@ -114,7 +114,7 @@ extension Replicator {
         let room = settings.payloadMax
         queue.take(sends: sends, limit: limit, through: last) { key in
             guard let operation = registry.operation(namespace: key.namespace, key: key.key) else { return .useless }
-            // Operations of a message share tables, so that only the whole tells its size.
+            // Operations share tables within a frame, so the size is known only after encoding all of them.
             let longer = Frame(.delta(operations + [operation])).encoded()
             guard longer.count <= room else {
                 guard operations.isEmpty else { return .full }
@@ -132,7 +132,7 @@ extension Replicator {
         return message
     }
 
-    /// Takes over what another node announced, and passes on what is new.
+    /// Merges announced operations and queues the new ones to be forwarded.
     mutating func take(announced operations: [RemoteOperation]) {
         let receipt = registry.merge(operations)
         counters.applied += receipt.fresh.count

@@ -1,8 +1,8 @@
 import RegistryStore
 
-/// Doing what the keeper of leases wants.
+/// Drives the `LeaseKeeper` and applies its effects.
 extension Replicator {
-    /// Own leases that one step may find over.
+    /// The maximum number of overdue leases handled per step.
     private static let dueMax = 2_000
 
     mutating func tickLeases() {
@@ -15,7 +15,7 @@ extension Replicator {
         feed(.due(due, ownCount: own.counted, preservedCount: own.preserved))
     }
 
-    /// Takes heartbeats that another node passes on.
+    /// Applies heartbeats that a peer forwarded.
     mutating func renew(_ frame: RenewFrame, from sender: String) {
         let sent = clocks.ownTime(of: Int64(clamping: frame.hlc >> 16), from: sender, now: now)
         let refused = registry.renewForwarded(
@@ -40,13 +40,13 @@ extension Replicator {
         }
     }
 
-    /// Makes this node the home of leases that still run.
+    /// Takes ownership of those leases that still exist.
     mutating func adopt(_ ids: [LeaseID]) {
         for id in ids where registry.lease(id) != nil {
             do {
                 try registry.adopt(id)
             } catch {
-                // Over between the look and now; the next heartbeat comes up with it again.
+                // The lease expired after the check. The next heartbeat will retry.
                 counters.adoptionsFailed += 1
             }
         }

@@ -1,12 +1,12 @@
-/// A node's way to being ready.
+/// The progress of a node's initial sync.
 struct BootstrapState: Sendable {
-    /// Peers whose whole content was taken over.
+    /// The peers whose full state has been merged.
     var synced: [String] = []
-    /// Peers that say that they are ready. Others may be as new as this node, and know nothing yet.
+    /// The peers that advertise being ready. The others may be as new and empty as this node.
     var readyPeers: [String] = []
-    /// Pulls that failed.
+    /// The number of failed pulls.
     var failures = 0
-    /// Why the last one did.
+    /// Why the last pull did not complete.
     var problem: String?
 
     func isReady(_ peer: String) -> Bool { readyPeers.contains { sameName($0, peer) } }
@@ -26,7 +26,7 @@ struct BootstrapState: Sendable {
 }
 
 extension Replicator {
-    /// Why the node is not ready; nil when it is.
+    /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? {
         switch phase {
         case .ready: nil
@@ -38,12 +38,12 @@ extension Replicator {
         }
     }
 
-    /// Whether a peer's whole content is on its way, before the node is ready.
+    /// Whether a bootstrap pull is in progress.
     var isTakingOver: Bool {
         phase == .syncing && pulls.running.contains { if case .bootstrap = $0.purpose { true } else { false } }
     }
 
-    /// - Parameter time: since the node began.
+    /// - Parameter time: The milliseconds since the node started.
     mutating func tickPhase(aliveFor time: Int64) {
         switch phase {
         case .ready: return
@@ -65,7 +65,7 @@ extension Replicator {
         }
         let synced = peers.filter(bootstrap.isSynced)
         let isTried = bootstrap.failures >= ReplicatorSettings.bootstrapTries
-        // Where somebody is ready, at least one who is has to be among them.
+        // If any peer is ready, at least one synced peer must be a ready one.
         let hasContent = synced.contains(where: bootstrap.isReady) || !peers.contains(where: bootstrap.isReady)
         let isEnough = synced.count >= min(ReplicatorSettings.bootstrapPeers, peers.count)
         guard !hasContent || !(isEnough || isTried && !synced.isEmpty) else {

@@ -1,17 +1,17 @@
 import RegistryStore
 
-/// Streams that this node takes over what others have by.
+/// The state of pulls, which fetch missing operations from a peer over a stream.
 struct PullState: Sendable {
     enum Purpose: Sendable {
         case lack
         case repair
-        /// Before the node is ready.
+        /// The initial sync, before the node is ready.
         case bootstrap
         /// After a long isolation, to find out what the peer has deleted meanwhile.
         case rejoin
-        /// After a standstill.
+        /// After a process stall, to find out what expired meanwhile.
         case doubt
-        /// Before it becomes the home of leases whose home says that it does not count them.
+        /// Before taking over leases whose owner refused their heartbeats.
         case adoption([LeaseID])
     }
 
@@ -23,9 +23,9 @@ struct PullState: Sendable {
 
     var lastID: UInt64 = 0
     var running: [Pull] = []
-    /// When a peer may be asked again.
+    /// The earliest time of the next pull from each peer.
     var notBefore: [String: Int64] = [:]
-    /// Leases to be adopted after a pull, by the peer, the oldest first.
+    /// The leases to adopt after a pull, grouped by peer, oldest first.
     var adoptions: [(peer: String, leases: [LeaseID])] = []
     /// The peers compared with since a long isolation ended; nil when the node is not rejoining.
     var rejoinedPeers: [String]?
@@ -34,7 +34,7 @@ struct PullState: Sendable {
 }
 
 extension Replicator {
-    /// Begins a pull if that peer may be asked now.
+    /// Starts a pull unless a limit or the peer's backoff prevents it, and returns whether it started.
     mutating func pull(from peer: String, for purpose: PullState.Purpose) -> Bool {
         guard isPeer(peer), pulls.running.count < ReplicatorSettings.pullsMax,
             !pulls.running.contains(where: { sameName($0.peer, peer) }),
@@ -74,12 +74,12 @@ extension Replicator {
             continueRejoining()
         case .doubt: if outcome == .complete { standstill.doubtedSince = nil }
         case .bootstrap: bootstrap.ended(with: pull.peer, outcome)
-        // A lease that this pull has ended is not there any more; the others need a home.
+        // Leases that the pull expired are gone. The remaining ones need an owner.
         case .adoption(let leases): adopt(leases)
         }
     }
 
-    /// Makes this node the home of leases once it has heard what their home knows of them.
+    /// Takes ownership of leases after syncing with the peer that refused them.
     mutating func adopt(_ leases: [LeaseID], after peer: String) {
         guard pulls.waitingLeases + leases.count <= ReplicatorSettings.adoptionsMax else {
             counters.adoptionsBeyondLimit += leases.count

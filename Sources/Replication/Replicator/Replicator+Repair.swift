@@ -1,19 +1,19 @@
 import RegistryStore
 
-/// What a node knows of the differences between itself and its peers.
+/// The anti-entropy state: the known differences between this node and its peers.
 struct RepairState: Sendable {
-    /// When something last changed here.
+    /// When the registry last changed or a difference was last seen.
     var changedAt: Int64 = .min / 2
     var nextDigest: Int64 = .min
-    /// When this node last had the same as a peer.
+    /// When this node was last in sync with each peer.
     var agreedAt: [String: Int64] = [:]
-    /// When a long digest last went to a peer.
+    /// When a long digest was last sent to each peer.
     var longAt: [String: Int64] = [:]
-    /// Peers that have more than this node, by when that was noticed, and whether few packets can bring it.
+    /// The peers that have operations this node lacks, with their digests, oldest first.
     var lacking: [Lack] = []
     var sessions: [PacketSession] = []
     var lastSession: UInt64 = 0
-    /// Peers with the same context and other entries, and when that was noticed.
+    /// The peers with the same causal context but different entries, and when that was first seen.
     var diverged: [String: Int64] = [:]
 
     struct Lack: Sendable {
@@ -22,7 +22,7 @@ struct RepairState: Sendable {
         let digest: ReplicaDigest
     }
 
-    /// A session whose pages come as packets.
+    /// A sync session that runs over UDP packets.
     struct PacketSession: Sendable {
         let id: UInt64
         let peer: String
@@ -40,11 +40,11 @@ struct RepairState: Sendable {
     }
 }
 
-/// Finding and closing differences: digests, questions by packets, pulls over streams.
+/// Anti-entropy: digests detect differences, and packet sessions or stream pulls repair them.
 extension Replicator {
     mutating func tickRepair() {
         endSessions()
-        // While one peer gives all it has, others would give the same once more.
+        // Wait during a bootstrap pull, because other peers would send the same data again.
         for lack in repair.lacking where !isTakingOver && now.monotonic &- lack.since >= ReplicatorSettings.patience {
             repair.lacking.removeAll { sameName($0.peer, lack.peer) }
             if registry.compare(with: lack.digest) == .lacking { ask(lack.peer, for: lack.digest) }
@@ -58,7 +58,7 @@ extension Replicator {
         counters.digestsSent += targets.count
     }
 
-    /// Something changed here, or differs elsewhere: digests go out at short notice, and often for a while.
+    /// Records a local change or a difference with a peer, which speeds up digests for a while.
     mutating func noteChange() {
         repair.changedAt = now.monotonic
         repair.nextDigest = min(repair.nextDigest, now.monotonic &+ ReplicatorSettings.hotPause)
@@ -80,7 +80,7 @@ extension Replicator {
             return
         }
         counters.digestMismatches += 1
-        // What is lost of the talk that follows is made up for by more of it.
+        // Send digests more often, to make up for lost packets in the exchange that follows.
         noteChange()
         guard let rows = digest.origins else { return sendLong(to: peer) }
         let theirs = ReplicaDigest(summary: digest.summary, origins: rows)
@@ -92,10 +92,10 @@ extension Replicator {
         if lacks(theirs, isPart: digest.isPart) { sendLong(to: peer) }
     }
 
-    /// Rows of a digest in one packet: 34 octets each, at most.
+    /// The number of digest rows per packet. Each takes at most 34 bytes.
     private static let rowsOfPacket = 34
 
-    /// Tells a peer by origin what this node has; not again within a short time.
+    /// Sends a per-origin digest to a peer, subject to a rate limit.
     private mutating func sendLong(to peer: String) {
         if let at = repair.longAt[peer], now.monotonic &- at < ReplicatorSettings.longPause { return }
         repair.longAt[peer] = now.monotonic
@@ -109,7 +109,7 @@ extension Replicator {
         }
     }
 
-    /// Whether a peer lacks something that this node has, as far as its digest tells.
+    /// Returns whether the digest shows that the peer lacks operations that this node has.
     private func lacks(_ theirs: ReplicaDigest, isPart: Bool) -> Bool {
         let own = registry.digest()
         let rows = Dictionary(theirs.origins.map { ($0.origin, $0) }) { first, _ in first }
@@ -124,8 +124,9 @@ extension Replicator {
         repair.lacking.append(RepairState.Lack(peer: peer, since: now.monotonic, digest: digest))
     }
 
-    /// Equal contexts and other entries must not be. Of the two nodes the one with the greater name takes over what the
-    /// other one has; once the difference was there for a while, since digests of different times may look like it.
+    /// Handles equal contexts with different entries, which indicates a bug. The node with the greater name repairs
+    /// itself from the other, but only if the difference persists, because digests taken at different times can look
+    /// the same way.
     private mutating func noteDiverged(_ peer: String) {
         guard let since = repair.diverged[peer] else {
             counters.divergences += 1
@@ -138,7 +139,7 @@ extension Replicator {
         repair.diverged[peer] = nil
     }
 
-    // MARK: Asking
+    // MARK: Requesting missing operations
 
     private mutating func ask(_ peer: String, for digest: ReplicaDigest) {
         guard !repair.sessions.contains(where: { sameName($0.peer, peer) }) else { return }
@@ -148,7 +149,7 @@ extension Replicator {
             let own = known.origins[row.origin]
             let have = own?.head ?? 0
             missing = missing.addingReportingOverflow(row.head > have ? row.head - have : 0).partialValue
-            // What neither has the peer cannot bring.
+            // Do not count operations that the peer lacks too.
             missing &+= UInt64(max(0, (own?.missing ?? 0) - row.missing))
         }
         guard missing <= ReplicatorSettings.packetOperations,
@@ -159,7 +160,7 @@ extension Replicator {
         }
     }
 
-    /// - Returns: false when the question is too long for a packet.
+    /// Starts a packet session. Returns false if the request does not fit in a packet.
     private mutating func askByPacket(_ peer: String) -> Bool {
         let session = registry.beginSession()
         let id = UInt64.random(in: 1 ... .max, using: &dice)
@@ -174,7 +175,7 @@ extension Replicator {
         return true
     }
 
-    /// Answers a question by packets: all pages, or one that says that they are too many.
+    /// Responds to a want over UDP with all pages, or with a single void page if they do not fit.
     mutating func answer(_ want: WantFrame, to peer: String) {
         guard let context = CausalContext(checking: want.context, limits: registry.limits) else {
             counters.badFrames += 1
@@ -182,7 +183,7 @@ extension Replicator {
         }
         var source = registry.openSync(to: context)
         var pages: [Frame.Body] = []
-        // Names and lengths beside the operations.
+        // Leave room for names and lengths.
         let room = settings.payloadMax * 3 / 4
         while pages.count < ReplicatorSettings.answerPackets, let page = registry.nextPage(of: &source, bytesMax: room)
         {
@@ -216,7 +217,7 @@ extension Replicator {
         _ = pull(from: peer, for: .lack)
     }
 
-    /// Packets were lost: a stream does not lose them.
+    /// Falls back to a stream for packet sessions that timed out.
     private mutating func endSessions() {
         while let first = repair.sessions.first,
             now.monotonic &- first.since >= ReplicatorSettings.packetSessionTime

@@ -1,17 +1,17 @@
 import RegistryStore
 
-/// What a node does not know after its process stood still.
+/// Tracks process stalls and the recovery from them.
 struct StandstillState: Sendable {
     /// The last time at which the process is known to have run; nil before the first tick.
     var runningAt: Int64?
-    /// Since when this node goes on after a standstill without having heard what the others have.
+    /// When the node resumed from a stall, or nil once it has synced with a peer.
     var doubtedSince: Int64?
 }
 
-/// After a standstill (a paused machine, a stopped process) leases that others count may be over, and nobody could tell
-/// this node. Until it has taken over what another node has, it does not vouch for its own content.
+/// During a stall (a suspended machine or stopped process), other nodes may expire leases without this node hearing of
+/// it. The node treats its registry as stale until it has synced with a peer.
 extension Replicator {
-    /// Until when what the registry holds may be answered, in monotonic milliseconds; nil while that is in doubt.
+    /// The monotonic time in milliseconds until which the registry may be served, or nil while it may be stale.
     package var vouchedUntil: Int64? {
         standstill.doubtedSince == nil ? now.monotonic &+ ReplicatorSettings.standstillMin : nil
     }
@@ -28,8 +28,8 @@ extension Replicator {
         standstill.doubtedSince = now.monotonic
     }
 
-    /// Asks whoever may be asked. Where nobody answers in time, the node is on its own side of a split and answers what
-    /// it has, as it would have done without the standstill.
+    /// Pulls from peers after a stall. If none responds in time, the node assumes a network partition and serves its
+    /// own data, as it would have without the stall.
     mutating func endDoubt() {
         guard let since = standstill.doubtedSince else { return }
         guard !peers.isEmpty, now.monotonic &- since < ReplicatorSettings.doubtMax else {

@@ -1,53 +1,52 @@
 import Basics
 package import RegistryStore
 
-/// One node's part in the replication of the registry: what it announces, asks for, takes over, and which leases it
-/// counts.
+/// Replicates the registry on one node: announces changes, repairs differences and manages lease ownership.
 ///
-/// A pure state machine around a registry: it has no socket, clock, task or randomness of its own. The same events at
-/// the same times with the same generator and registry give the same effects. Not to be used by two tasks at a time.
+/// This is a state machine around a `Registry`, with no socket, clock, task or randomness of its own. The same events,
+/// times, generator and registry always produce the same effects. It must not be used concurrently.
 package struct Replicator: Sendable {
     let settings: ReplicatorSettings
     let registry: Registry
     package internal(set) var counters = ReplicatorCounters()
     package internal(set) var phase: ReplicatorPhase
-    /// The other members that speak this protocol, in byte order.
+    /// The other members that speak this protocol, sorted bytewise.
     package internal(set) var peers: [String] = []
     package internal(set) var keeper: LeaseKeeper
-    /// What the clocks of the others say of this node's.
+    /// The latest evaluation of this node's clock skew.
     package internal(set) var clockVerdict = ClockWatch.Verdict.fine
     /// The latest return from a long isolation, if there was one.
     package internal(set) var lastRejoin: Rejoin?
 
-    // One step's time, randomness and effects.
+    // The time, generator and effects of the current step.
     var now = Moment(monotonic: 0, unix: 0)
     var dice = SplitMix64(seed: 0)
     var effects: [ReplicatorEffect] = []
 
     var queue: AnnouncementQueue
-    /// Octets that may be announced at once.
+    /// The token bucket for announcements, in bytes.
     var allowance: Int
     var allowanceAt: Int64
-    /// Revision of the registry up to which own changes are queued.
+    /// The registry revision up to which local changes have been queued.
     var seenRevision: Int64
-    /// Something cannot be announced by a packet: a digest is due to more than one peer.
+    /// Set when a change could not be announced, so that the next digest goes out immediately and to several peers.
     var needsDigests = false
 
     var repair = RepairState()
     var pulls = PullState()
     var clocks: ClockWatch
-    /// When the first tick came: keys and sockets may take a while before.
+    /// The time of the first tick. Loading keys and binding sockets can delay it.
     private var startedAt: Int64?
-    /// Of a cluster; until somebody is there again.
+    /// True from leaving the cluster until a peer joins again.
     private var hasLeft = false
     var bootstrap = BootstrapState()
     var standstill = StandstillState()
     private var nextSecond: Int64
 
-    /// Begins to replicate a registry, which must have been restored before and have no observers that would take
-    /// leases' ends elsewhere: from now on `tick` ends its leases.
+    /// Starts replicating a registry. The registry must already be restored, and nothing else may handle its lease
+    /// expiry: from now on `tick` does.
     ///
-    /// - Parameter now: of the registry's clock.
+    /// - Parameter now: The time on the registry's clock.
     package init(_ settings: ReplicatorSettings, registry: Registry, now: Moment) {
         self.settings = settings
         self.registry = registry
@@ -69,16 +68,16 @@ package struct Replicator: Sendable {
     /// Whether the node is still comparing its entries with its peers' after a long isolation.
     var isRejoining: Bool { pulls.rejoinedPeers != nil }
 
-    /// When this node last had the same as each peer, in monotonic milliseconds.
+    /// When this node was last in sync with each peer, in monotonic milliseconds.
     package var agreements: [String: Int64] { repair.agreedAt }
 
-    // MARK: One step
+    // MARK: Stepping
 
-    /// Takes an event and does what is due.
+    /// Handles an event and returns the resulting effects.
     ///
     /// - Parameters:
-    ///   - now: of the registry's clock; never goes back.
-    ///   - random: one number is drawn of it.
+    ///   - now: The time on the registry's clock. It must not go backwards.
+    ///   - random: The generator. One number is drawn per step.
     package mutating func step(
         _ event: ReplicatorEvent, now: Moment, random: inout some RandomNumberGenerator
     ) -> [ReplicatorEffect] {
@@ -119,7 +118,7 @@ package struct Replicator: Sendable {
         registry.forgetOld()
     }
 
-    /// At once when something has happened that it may have waited for.
+    /// Re-evaluates the phase. Called after every event that bootstrap may be waiting for.
     private mutating func advancePhase() {
         if let startedAt { tickPhase(aliveFor: now.monotonic &- startedAt) }
     }
@@ -136,7 +135,8 @@ package struct Replicator: Sendable {
         feed(.members(peers + [settings.node]))
     }
 
-    /// Like a new node, but with what it has: it went on alone, and does not know what they removed meanwhile.
+    /// Bootstraps again after a leave, retaining the local entries. The node does not know what its peers deleted
+    /// meanwhile.
     private mutating func returnToOthers() {
         hasLeft = false
         startedAt = now.monotonic
@@ -155,8 +155,8 @@ package struct Replicator: Sendable {
 
     // MARK: Messages
 
-    /// The type of the extension that names the sender: packets come from addresses, which need not be the ones that
-    /// members are known by.
+    /// The type of the extension that carries the sender's name. A packet's source address may differ from the member's
+    /// advertised address.
     static let senderExtension: UInt64 = 1
 
     mutating func send(_ body: Frame.Body, to name: String) {
@@ -174,7 +174,7 @@ package struct Replicator: Sendable {
         }
         if !peers.isEmpty { rejoinIfIsolated() }
         switch frame.body {
-        // The node is about to be filled at once. What is told meanwhile comes with that, or digests find it.
+        // The empty registry is about to be bulk-loaded. The load or later digests will bring this change.
         case .delta where isTakingOver && registry.isBlank: return
         case .delta(let operations): return take(announced: operations)
         case .page(let session, let page): return take(page, of: session)

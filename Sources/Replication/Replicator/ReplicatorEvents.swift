@@ -1,60 +1,61 @@
 import RegistryStore
 
-/// What happens to a replicator.
+/// An input to `Replicator`.
 package enum ReplicatorEvent: Sendable {
-    /// The other members that are alive and speak this protocol, and those of them that say that they are ready.
+    /// The live peers that speak this protocol, and those of them that advertise being ready.
     case peers([String], ready: [String] = [])
-    /// Time passes: every 50 ms or so, and first after a pause.
+    /// Sent about every 50 ms, and before any other event after a stall.
     case tick
-    /// Another node's message.
+    /// A message from a peer.
     case message([UInt8])
-    /// The end of a `pull`.
+    /// A `pull` has finished.
     case pulled(id: UInt64, PullOutcome)
-    /// The node is about to leave the cluster. Whatever others it meets after that are new to it: it syncs with them
-    /// before it is ready again.
+    /// The node is about to leave the cluster. When it next meets peers, it syncs with them before becoming ready
+    /// again.
     case leaving
-    /// Whether leases are kept when too many are over at once.
+    /// Sets the lease preservation rules, or turns preservation off with nil.
     case preserve(Preservation?)
-    /// Whether the node writes however far its clock is off, from now on.
+    /// Sets whether writes are allowed regardless of clock skew.
     case allowSkew(Bool)
 }
 
-/// What a replicator wants done.
+/// An action that `Replicator` asks its driver to perform.
 package enum ReplicatorEffect: Hashable, Sendable {
-    /// Send a message to a member, once; it may be lost.
+    /// Sends a message to a member, without retries.
     case send([UInt8], to: String)
-    /// Take over what a member has, by a session over a stream (`Registry.beginSession`); `pulled` in the end.
+    /// Syncs from a member over a stream (`Registry.beginSession`). The driver reports the result with `pulled`.
     case pull(id: UInt64, from: String, isRepair: Bool)
 }
 
 /// How a pull ended.
 package enum PullOutcome: Hashable, Sendable {
-    /// The peer's whole context was joined.
+    /// The sync finished and the peer's causal context was merged.
     case complete
-    /// The peer serves others, and asks to come back after so many milliseconds.
+    /// The peer is at its session limit and asks for a retry after this many milliseconds.
     case busy(retryAfter: Int64)
-    /// Nothing was joined; what arrived stays.
+    /// The causal context was not merged. Operations that arrived remain applied.
     case failed(reason: String)
 }
 
-/// How far a node has come.
+/// A node's progress towards being ready.
 package enum ReplicatorPhase: String, Hashable, Sendable {
-    /// Nobody is there yet.
+    /// The node is waiting for peers.
     case joining
-    /// Takes over what two others have.
+    /// The node is pulling the state of up to two peers.
     case syncing
-    /// Has what two others had when it came, or is the first of its cluster.
+    /// The node has finished its initial sync, or is the first of its cluster.
     case ready
 }
 
-/// What a replicator counts, from its start on.
+/// Counters of a `Replicator` since it started.
 package struct ReplicatorCounters: Hashable, Sendable {
-    /// Operations of messages that were new here, that were known, and that could not be taken over.
+    /// Received operations that were new, already known, and rejected.
     package var applied = 0
     package var known = 0
     package var refused = 0
     package var announcementsSent = 0
-    /// Announcements given up since they waited too long, had no room, or did not fit a packet. Digests find them.
+    /// Announcements dropped because they waited too long, the queue was full or they did not fit in a packet. Peers
+    /// find these changes through digests.
     package var announcementsLate = 0
     package var announcementsBeyondLimit = 0
     package var announcementsTooLong = 0
@@ -66,29 +67,29 @@ package struct ReplicatorCounters: Hashable, Sendable {
     package var pullsFailed = 0
     package var pullsBusy = 0
     package var repairs = 0
-    /// Times that equal contexts had unequal entries.
+    /// Times that a peer had the same causal context but different entries.
     package var divergences = 0
     package var badFrames = 0
     package var unknownVersions = 0
     package var unknownKinds = 0
-    /// Messages of a node that is no member here.
+    /// Messages from a node that is not a known peer.
     package var strangers = 0
     package var adoptionsFailed = 0
     package var adoptionsBeyondLimit = 0
     /// Returns to the cluster after a long isolation (`Rejoin`).
     package var freshStarts = 0
-    /// Times that the process had stood still.
+    /// Process stalls.
     package var standstills = 0
-    /// How old new operations were when they came here.
+    /// The age of new operations on arrival.
     package var staleness = StalenessHistogram()
 
     package init() {}
 }
 
-/// Counts of ages by upper bounds in milliseconds.
+/// A histogram of ages, with inclusive upper bounds in milliseconds.
 package struct StalenessHistogram: Hashable, Sendable {
     package static let bounds: [Int64] = [25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 60_000]
-    /// One more than bounds: what is older than the last.
+    /// One count per bound, plus one for ages above the last bound.
     package private(set) var counts = [Int](repeating: 0, count: bounds.count + 1)
     package private(set) var sumMilliseconds: Int64 = 0
 

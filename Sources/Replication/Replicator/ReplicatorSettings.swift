@@ -1,28 +1,28 @@
-/// How a node replicates. Times in milliseconds.
+/// The configuration of a `Replicator`. All times are in milliseconds.
 package struct ReplicatorSettings: Sendable {
     /// This node's name in the cluster.
     package var node: String
-    /// Whether others are to be found: then the node is not ready before it has synced with them, or has looked for
-    /// them for `soloAfter`.
+    /// Whether the node expects to join a cluster. If so, it is not ready until it has synced with peers or has found
+    /// none for `soloAfter`.
     package var expectsPeers: Bool
-    /// Others without which the node never becomes ready.
+    /// The number of peers required before the node can become ready.
     package var minPeers = 0
     package var soloAfter: Int64 = 10_000
-    /// Octets of a message that fits a packet.
+    /// The maximum size in bytes of a message sent in a packet.
     package var payloadMax = 1_300
-    /// Members that an announcement goes to at a time.
+    /// The number of peers that each announcement is sent to per round.
     package var fanout = 3
-    /// How often an announcement is sent by one node: this times the decimal digits of the cluster's size.
+    /// A node sends an announcement this many times per decimal digit of the cluster size.
     package var sendsPerDigit = 3
-    /// Octets of announcements that a node sends in a second, to all together. What does not fit is found by digests.
+    /// The rate limit for announcements, across all peers. Peers find the excess through digests.
     package var announcedBytesPerSecond = 65_536
-    /// Octets that queued announcements take.
+    /// The maximum size of the announcement queue in bytes.
     package var queuedBytesMax = 8 << 20
-    /// How long an announcement may wait for its first packet.
+    /// How long an announcement may wait to be sent for the first time.
     package var announcedWithin: Int64 = 2_000
-    /// Whether the node writes however far its clock is off.
+    /// Whether to allow writes regardless of clock skew.
     package var allowsSkew = false
-    /// Nil when every lease ends when its time is over.
+    /// The preservation rules, or nil to expire every lease on time.
     package var preservation: Preservation?
 
     package init(node: String, expectsPeers: Bool) {
@@ -30,35 +30,35 @@ package struct ReplicatorSettings: Sendable {
         self.expectsPeers = expectsPeers
     }
 
-    // Fixed by the protocol's design rather than to be tuned.
+    // Protocol constants that are not meant to be tuned.
 
-    /// Pause between digests: while things change, when nothing did for `hotFor`, and when nothing did for `coldAfter`.
+    /// The digest intervals: while changes are recent, after `hotFor` without changes, and after `coldAfter` without
+    /// changes.
     static let hotPause: Int64 = 250
     static let calmPause: Int64 = 2_000
     static let coldPause: Int64 = 10_000
     static let hotFor: Int64 = 3_000
     static let coldAfter: Int64 = 60_000
-    /// How long a difference may be one that announcements on their way will end.
+    /// How long to wait for announcements in flight before requesting missing operations.
     static let patience: Int64 = 150
-    /// Pause between long digests to one peer.
+    /// The minimum interval between long digests to one peer.
     static let longPause: Int64 = 500
-    /// Operations that are asked for by packets; more come over a stream.
+    /// The maximum number of missing operations requested over UDP. More use a stream.
     static let packetOperations: UInt64 = 40
-    /// Packets that answer such a question.
+    /// The maximum number of packets in the response to such a request.
     static let answerPackets = 4
     static let packetSessionsMax = 8
     static let packetSessionTime: Int64 = 1_000
-    /// Streams pulled at a time.
+    /// The maximum number of concurrent pulls.
     static let pullsMax = 2
-    /// Pause after a pull that failed.
+    /// The backoff after a failed pull.
     static let pullPause: Int64 = 500
-    /// Peers that a node syncs with before it is ready.
+    /// The number of peers that a node syncs with before it is ready.
     static let bootstrapPeers = 2
     static let bootstrapTries = 5
-    /// A pause between two ticks after which what the others have is not known any more, and how long answers wait for
-    /// it at most.
+    /// The gap between ticks that counts as a stall, and the longest time that serving is suspended afterwards.
     static let standstillMin: Int64 = 2_000
     static let doubtMax: Int64 = 3_000
-    /// Leases whose adoption waits for a pull.
+    /// The maximum number of leases waiting for a pull before adoption.
     static let adoptionsMax = 65_536
 }

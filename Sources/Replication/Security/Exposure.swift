@@ -1,7 +1,7 @@
 package import Memberlist
 import NIOCore
 
-/// Who could reach a node, and which of its addresses others are told.
+/// Checks whether a node is reachable from public networks, and chooses its advertised address.
 package enum Exposure {
     /// Loopback, link-local and private networks (RFC 1918, RFC 6598, RFC 3927, RFC 4193, RFC 4291).
     package static let privateNetworks: [AddressBlock] = [
@@ -15,32 +15,33 @@ package enum Exposure {
         privateNetworks.contains { $0.contains(address) }
     }
 
-    /// The addresses of this machine's interfaces that are up, IPv4 first. Throws when they cannot be had: without them
-    /// nobody knows who could reach the node.
+    /// Returns the addresses of this machine's interfaces, IPv4 first. Throws if they cannot be listed, because the
+    /// node's exposure is then unknown.
     static func interfaces() throws -> [GossipAddress] {
         let devices = try System.enumerateDevices()
         let addresses = devices.compactMap { $0.address.flatMap { GossipAddress($0) } }
         return addresses.filter { $0.ip.count == 4 } + addresses.filter { $0.ip.count == 16 }
     }
 
-    /// What others are told when every interface is bound: a private address, else a public one, else loopback.
+    /// Returns the address to advertise. For a wildcard bind, prefers a private address, then a public one, then
+    /// loopback.
     static func advertised(for bind: GossipAddress, among interfaces: [GossipAddress]) -> GossipAddress {
         guard bind.isAny else { return bind }
-        // A socket of IPv4 is not reached by IPv6.
+        // An IPv4 socket cannot be reached over IPv6.
         let reachable = interfaces.filter { bind.ip.count == 16 || $0.ip.count == 4 }
         let others = reachable.filter { !isLoopback($0) && !isLinkLocal($0) }
         let best = others.first(where: isPrivate) ?? others.first ?? GossipAddress(127, 0, 0, 1, port: 0)
         return best.with(port: bind.port)
     }
 
-    /// Whether a node without a key may serve these addresses.
+    /// Checks that a node without a key uses only private addresses.
     ///
-    /// - Throws: `publicWithoutKey` naming the address that is open to everybody.
+    /// - Throws: `publicWithoutKey` with the first public address.
     package static func check(bind: GossipAddress, advertise: GossipAddress?) throws(GossipNodeError) {
         try check(bind: bind, advertise: advertise, among: try interfaces(if: bind))
     }
 
-    /// The interfaces that a node serves which listens on all of them; none for one address.
+    /// Returns all interface addresses for a wildcard bind, and otherwise an empty list.
     static func interfaces(if bind: GossipAddress) throws(GossipNodeError) -> [GossipAddress] {
         guard bind.isAny else { return [] }
         do {

@@ -1,29 +1,29 @@
 package import Memberlist
 
-/// The keys of a node in order of use: the first one seals, all of them open.
+/// A node's keys and passphrases. The first one encrypts and all of them decrypt.
 package struct KeyChain: Hashable, Sendable {
-    /// A key as it is, or a passphrase, whose key depends on the epoch.
+    /// A raw key, or a passphrase from which one key per epoch is derived.
     package enum Source: Hashable, Sendable {
         case key(GossipKey)
         case passphrase(PassphraseKey)
     }
 
-    /// One step of a rotation.
+    /// One step of a key rotation.
     package enum Change: Hashable, Sendable {
-        /// Takes it for opening.
+        /// Adds a source for decryption.
         case install(Source)
-        /// Seals with an installed one from now on.
+        /// Makes an installed source the primary.
         case use(Source)
         case remove(Source)
-        /// Follows the cluster to an epoch.
+        /// Advances to the cluster's epoch.
         case advance(epoch: UInt32)
     }
 
     package private(set) var sources: [Source] = []
-    /// The number that passphrases' keys are derived with.
+    /// The epoch used to derive keys from passphrases.
     package private(set) var epoch: UInt32 = 0
 
-    /// Without any: nothing is sealed.
+    /// Creates a chain. An empty one disables encryption.
     package init(_ sources: [Source] = [], epoch: UInt32 = 0) {
         for source in sources where !self.sources.contains(source) { self.sources.append(source) }
         self.epoch = epoch
@@ -33,8 +33,8 @@ package struct KeyChain: Hashable, Sendable {
 
     package var isEmpty: Bool { sources.isEmpty }
 
-    /// Every key, the one that seals first. Of a passphrase the keys of this epoch, of the next one and of the one
-    /// before, so that nodes which hear of a new epoch at different times understand each other.
+    /// All keys, primary first. A passphrase contributes the keys of the current, next and previous epoch, so that
+    /// nodes can still communicate while a new epoch spreads.
     package var ring: KeyRing {
         KeyRing(
             sources.flatMap { source in
@@ -49,7 +49,7 @@ package struct KeyChain: Hashable, Sendable {
         [epoch] + (epoch < .max ? [epoch + 1] : []) + (epoch > 0 ? [epoch - 1] : [])
     }
 
-    /// When it throws, nothing has changed.
+    /// Applies a change. If it throws, the chain is unchanged.
     package mutating func apply(_ change: Change) throws(KeyRingError) {
         switch change {
         case .install(let source): try install(source)
@@ -59,15 +59,15 @@ package struct KeyChain: Hashable, Sendable {
         }
     }
 
-    /// Follows the cluster to an epoch; an older one than the present is ignored.
+    /// Advances to `epoch`. An older epoch is ignored.
     package mutating func advance(to epoch: UInt32) { self.epoch = max(epoch, self.epoch) }
 
-    /// Takes a key, or a passphrase, for opening. The first one of an empty chain seals.
+    /// Adds a key or passphrase for decryption. The first source of an empty chain becomes the primary.
     package mutating func install(_ source: Source) throws(KeyRingError) {
         guard !sources.contains(source) else { return }
         var longer = self
         longer.sources.append(source)
-        // Every key of it must fit, or some epoch could not be opened.
+        // All three keys of each passphrase must fit in the ring, or some epoch could not be decrypted.
         let wanted = longer.sources.reduce(0) { count, source in
             if case .key = source { count + 1 } else { count + 3 }
         }
@@ -75,7 +75,7 @@ package struct KeyChain: Hashable, Sendable {
         self = longer
     }
 
-    /// Seals with an installed one from now on.
+    /// Makes an installed source the primary.
     package mutating func use(_ source: Source) throws(KeyRingError) {
         guard let place = sources.firstIndex(of: source) else { throw .unknownKey }
         sources.insert(sources.remove(at: place), at: 0)

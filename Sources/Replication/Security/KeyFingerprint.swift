@@ -3,7 +3,7 @@ import Cryptography
 package import Memberlist
 
 extension GossipKey {
-    /// What names the key without telling it: the first eight octets of a hash, in hexadecimal.
+    /// Identifies the key without revealing it: the first eight bytes of a hash, in hexadecimal.
     package var fingerprint: String {
         let hash = HashFunction.sha256.digest(Array("regdns gossip key fingerprint\u{0}".utf8) + octets)
         return HexText.lower(hash.prefix(8))
@@ -11,7 +11,7 @@ extension GossipKey {
 }
 
 extension KeyChain {
-    /// What names a source without telling it. A passphrase's is that of its key of epoch 0, so that it stays.
+    /// Identifies a source without revealing it. A passphrase uses its key of epoch 0, so its fingerprint is stable.
     package static func fingerprint(of source: Source) -> String {
         switch source {
         case .key(let key): key.fingerprint

@@ -2,18 +2,18 @@ import Basics
 package import FoundationEssentials
 package import Memberlist
 
-/// Why a key, or a file of keys, is none.
+/// An error in reading a key, passphrase or key file.
 package enum KeyMaterialError: Error, Hashable, Sendable {
     case emptyPassphrase
-    /// The library's words.
+    /// Key derivation failed with this message from the library.
     case derivationFailed(String)
-    /// The key at this place, counted from 1, is not base64.
+    /// The key at this 1-based position is not valid base64.
     case notBase64(place: Int)
-    /// The key at this place, counted from 1, has another length than 16, 24 or 32 octets.
+    /// The key at this 1-based position is not 16, 24 or 32 bytes long.
     case badLength(place: Int, octets: Int)
     case noKeys
     case tooMany(limit: Int)
-    /// A file that begins as a JSON array and is none of texts.
+    /// The file starts with `[` but is not a JSON array of strings.
     case badJSON
     case unreadable(path: String, reason: String)
 }
@@ -35,7 +35,7 @@ extension KeyMaterialError: CustomStringConvertible {
 }
 
 extension GossipKey {
-    /// - Parameter place: of the key in its list, for the error; the key itself is never shown.
+    /// - Parameter place: The key's 1-based position in its list. Errors report this instead of the key.
     package init(base64: String, place: Int = 1) throws(KeyMaterialError) {
         guard let octets = Base64Text.decode(base64.utf8) else { throw .notBase64(place: place) }
         guard let key = GossipKey(octets: octets) else { throw .badLength(place: place, octets: octets.count) }
@@ -44,7 +44,7 @@ extension GossipKey {
 
     package var base64: String { Base64Text.encode(octets) }
 
-    /// The keys of a list, the one that seals first.
+    /// Parses a list of base64 keys, primary first.
     package static func list(_ texts: [String]) throws(KeyMaterialError) -> [GossipKey] {
         guard !texts.isEmpty else { throw .noKeys }
         guard texts.count <= KeyRing.maxKeys else { throw .tooMany(limit: KeyRing.maxKeys) }
@@ -53,7 +53,7 @@ extension GossipKey {
         return keys
     }
 
-    /// The keys of a file: a JSON array of base64 texts as serf's keyring, or one key a line; `#` begins a comment.
+    /// Parses a key file: a JSON array of base64 strings as in serf's keyring, or one key per line with `#` comments.
     package static func list(file: Data) throws(KeyMaterialError) -> [GossipKey] {
         let text = String(decoding: file, as: UTF8.self)
         if text.drop(while: \.isWhitespace).first == "[" {

@@ -3,27 +3,27 @@ import Memberlist
 import NIOPosix
 import TextFiles
 
-/// Where a node's keys come from. All that are given are taken, in this order; the first one seals.
+/// The sources of a node's gossip keys. All are loaded in this order, and the first key is the primary.
 package struct KeySettings: Sendable {
-    /// The variable of the environment that holds a passphrase, as PhysarumSM's programs have it.
+    /// The environment variable that holds a passphrase, as in PhysarumSM.
     package static let passphraseVariable = "P2P_PSK"
 
-    /// Base64.
+    /// Keys in base64.
     package var keys: [String] = []
-    /// `GossipKey.list(file:)`.
+    /// The path of a key file. See `GossipKey.list(file:)` for the format.
     package var keyFile: String?
     /// A file whose first line is the passphrase.
     package var passphraseFile: String?
-    /// The passphrase itself; without effect beside a file of one.
+    /// The passphrase. Ignored if `passphraseFile` is set.
     package var passphrase: String?
-    /// Part of what passphrases' keys are derived of.
+    /// The cluster name, which salts the passphrase's key.
     package var cluster = ""
     package var epoch: UInt32 = 0
 
     package init() {}
 
-    /// Reads the files, and derives the passphrase's key, which takes some tenths of a second. Empty when nothing is
-    /// given.
+    /// Reads the files and derives the passphrase's key, which takes a few hundred milliseconds. Returns an empty chain
+    /// if nothing is configured.
     package func load() async throws(KeyMaterialError) -> KeyChain {
         var sources: [KeyChain.Source] = []
         if !keys.isEmpty { sources += try GossipKey.list(keys).map(KeyChain.Source.key) }

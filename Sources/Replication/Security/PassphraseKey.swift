@@ -1,19 +1,19 @@
 import Cryptography
 package import Memberlist
 
-/// What a passphrase becomes: a master key of the cluster, of which each epoch's gossip key is derived.
+/// A master key derived from a passphrase, from which each epoch's gossip key is derived.
 package struct PassphraseKey: Hashable, Sendable {
-    /// scrypt's parameters (RFC 7914): 128 MiB and some tenths of a second, so that guessing costs as much.
+    /// scrypt (RFC 7914), tuned so that each guess costs 128 MiB and a few hundred milliseconds.
     private static let derivation = Scrypt(rounds: 1 << 17, blockSize: 8)
     private static let octets = 32
 
-    /// HKDF's pseudorandom key of the master key (RFC 5869 §2.2, no salt).
+    /// The HKDF pseudorandom key extracted from the master key (RFC 5869 §2.2, no salt).
     private let extracted: SecretOctets
 
-    /// Takes 128 MiB for some tenths of a second; not on an event loop.
+    /// Derives the master key. This takes 128 MiB and a few hundred milliseconds, so do not call it on an event loop.
     ///
-    /// - Parameter cluster: its name, so that one passphrase makes other keys in another cluster.
-    /// - Throws: for an empty passphrase, and when the memory is not to be had.
+    /// - Parameter cluster: The cluster name, so that the same passphrase gives different keys in different clusters.
+    /// - Throws: If the passphrase is empty or the memory cannot be allocated.
     package init(passphrase: [UInt8], cluster: String) throws(KeyMaterialError) {
         guard !passphrase.isEmpty else { throw .emptyPassphrase }
         do {
@@ -25,9 +25,9 @@ package struct PassphraseKey: Hashable, Sendable {
         }
     }
 
-    /// HKDF-SHA256 of the master key; info is "gossip" and the epoch in four octets, big-endian.
+    /// Returns an epoch's key: HKDF-SHA256 of the master key, with "gossip" and the four-byte big-endian epoch as info.
     package func key(epoch: UInt32) -> GossipKey {
-        // Its first and only block (RFC 5869 §2.3), since a key is as long as a hash.
+        // One HKDF-Expand block (RFC 5869 §2.3) is enough, because the key is as long as the hash.
         let block = HashFunction.sha256.authenticationCode(
             of: Array("gossip".utf8) + epoch.octets + [1], key: extracted)
         guard let key = GossipKey(octets: block.octets) else {

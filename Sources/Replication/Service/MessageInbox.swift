@@ -1,7 +1,7 @@
 import Synchronization
 
-/// Messages that came and were not looked at yet. At its bounds new ones are dropped: they are repeated, or found by
-/// digests.
+/// A bounded queue of received messages. When it is full, new messages are dropped; retries and digests make up for
+/// them.
 final class MessageInbox: Sendable {
     static let messagesMax = 4_096
     static let bytesMax = 4 << 20
@@ -13,7 +13,7 @@ final class MessageInbox: Sendable {
     }
 
     private let state = Mutex(State())
-    /// Yields when there is something to take.
+    /// Yields when messages are waiting.
     let arrivals: AsyncStream<Void>
     private let bell: AsyncStream<Void>.Continuation
 

@@ -1,13 +1,13 @@
 package import Memberlist
 
-/// What nodes that replicate tell of themselves in their metadata.
+/// The member tags that replicating nodes advertise.
 package enum ReplicationTags {
-    /// Versions of frames that this program reads.
+    /// The frame versions that this build can read.
     package static let versions = Frame.version...Frame.version
 
-    /// The tags without which a member is no peer.
+    /// Returns the tags that identify a member as a replication peer.
     ///
-    /// - Parameter origin: of the operations that this process makes.
+    /// - Parameter origin: The origin ID of this process's operations.
     package static func tags(origin: UInt64) -> [String: String] {
         [
             "role": "regdns", "rd": "\(versions.lowerBound)-\(versions.upperBound)",
@@ -15,13 +15,13 @@ package enum ReplicationTags {
         ]
     }
 
-    /// The tag by which a node says whether it is ready: `1` or `0`.
+    /// The tag that advertises readiness, with the value `1` or `0`.
     package static let readyTag = "r"
 
-    /// Whether a member says that it has what there is to have.
+    /// Returns whether a member advertises that it has finished its initial sync.
     static func isReady(_ member: Member) -> Bool { MemberTags.decode(member.meta)?[readyTag] == "1" }
 
-    /// Whether a member speaks this protocol, as far as its metadata tells.
+    /// Returns whether a member's tags advertise a compatible version of this protocol.
     package static func isPeer(_ member: Member) -> Bool {
         guard let tags = MemberTags.decode(member.meta), tags["role"] == "regdns", let range = tags["rd"] else {
             return false

@@ -2,25 +2,26 @@ import Logging
 import Memberlist
 package import RegistryStore
 
-/// What a peer has, beside this node.
+/// The result of comparing a peer's registry with this node's.
 package struct PeerComparison: Sendable {
     package enum Verdict: Hashable, Sendable {
         case equal
         /// One of the two lacks operations, which a sync will bring.
         case behind
-        /// Both know of the same operations and show different entries.
+        /// Both nodes have seen the same operations but hold different entries.
         case diverged
         case silent
     }
 
     package let name: String
     package let verdict: Verdict
-    /// Nil when the peer did not answer.
+    /// Nil if the peer did not respond.
     package let summary: ReplicaSummary?
 }
 
 extension ReplicationService {
-    /// Asks all peers what they have, by streams, at most `peersAtOnce` at a time, and compares. By name.
+    /// Fetches every peer's digest over a stream, `peersAtOnce` at a time, and compares it with the local one. The
+    /// results are sorted by name.
     package func compare() async -> [PeerComparison] {
         await withTaskGroup(of: PeerComparison.self) { group in
             var rows: [PeerComparison] = []

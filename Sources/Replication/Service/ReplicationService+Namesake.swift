@@ -2,18 +2,18 @@ package import Memberlist
 import RegistryStore
 import Synchronization
 
-/// Another address that this node's name was said to be at.
+/// A report that this node's name is in use at another address.
 package struct NameClaim: Hashable, Sendable {
     package let address: GossipAddress
-    /// When it was heard, in monotonic milliseconds.
+    /// When the report arrived, in monotonic milliseconds.
     package let at: Int64
 }
 
-/// Who answers at an address that claims this node's name.
+/// What was found at an address that claims this node's name.
 package enum Namesake: Hashable, Sendable {
-    /// Nobody by this name. The claim may be what others remember of this node, which was there before it came here.
+    /// No node with this name. Peers may be remembering this node's previous address.
     case nobody
-    /// This very process, which is reached by more than one address.
+    /// This process, which is reachable at several addresses.
     case itself
     /// Another process.
     case other
@@ -24,13 +24,13 @@ extension ReplicationService {
         claim.withLock { $0 = NameClaim(address: address, at: clock.monotonicMilliseconds()) }
     }
 
-    /// The last claim to this node's name; nil when there was none.
+    /// The latest claim to this node's name, if any.
     package var nameClaim: NameClaim? { claim.withLock { $0 } }
 
-    /// Asks an address who is there. A node of our kind says by its origin which process it is; any other answers a
-    /// ping by this name, or does not.
+    /// Finds out which node is at an address. A regdns node identifies its process by its origin ID. Any other node is
+    /// detected by pinging it under this node's name.
     ///
-    /// - Parameter patience: milliseconds for all of it.
+    /// - Parameter patience: The overall timeout in milliseconds.
     package func namesake(at address: GossipAddress, on node: GossipNode, patience: Milliseconds) async -> Namesake {
         async let isAcked = node.answers(to: node.name, at: address, timeout: patience)
         do throws(SyncFailure) {

@@ -3,11 +3,11 @@ package import Memberlist
 package import RegistryStore
 import Synchronization
 
-/// The replication of a registry on a node of the gossip: carries out what the `Replicator` wants.
+/// Drives a `Replicator` on a `GossipNode` with real timers, packets and streams.
 ///
-/// It is given to `GossipNode.start` as its application, then `run` with that node.
+/// Pass it to `GossipNode.start` as the application, then call `run` with that node.
 package final class ReplicationService: GossipApplication {
-    /// Pause between ticks.
+    /// The interval between ticks.
     static let pause: Duration = .milliseconds(50)
 
     package let registry: Registry
@@ -26,9 +26,9 @@ package final class ReplicationService: GossipApplication {
         var random = SystemRandomNumberGenerator()
         /// Addresses of the peers, by name.
         var addresses: [String: GossipAddress] = [:]
-        /// Those that say that they are ready, in the members' order.
+        /// The peers that advertise being ready, in member order.
         var readyPeers: [String] = []
-        /// Whether the node has left the cluster: then it has no peers, whatever it still knows of members.
+        /// Whether the node has left the cluster. It then has no peers, even if it still knows members.
         var isAway = false
         var saidFenced = false
         var loggedRejoin: Rejoin?
@@ -40,10 +40,10 @@ package final class ReplicationService: GossipApplication {
         let isRepair: Bool
     }
 
-    /// Begins to replicate: from now on nobody else may end the registry's leases (`Registry.expireDue`).
+    /// Starts replicating. From now on, nothing else may expire the registry's leases (`Registry.expireDue`).
     ///
-    /// - Parameter vouch: receives the deadline, in monotonic milliseconds, until which the DNS may serve the
-    ///   registry's content. The deadline is extended several times a second unless the process has stalled.
+    /// - Parameter vouch: Receives the deadline, in monotonic milliseconds, until which the DNS server may serve the
+    ///   registry. The deadline is extended several times a second unless the process has stalled.
     package init(
         _ settings: ReplicatorSettings, registry: Registry, clock: RegistryClock, sync: SyncStreams, logger: Logger,
         vouch: @escaping @Sendable (Int64) -> Void = { _ in }
@@ -57,11 +57,11 @@ package final class ReplicationService: GossipApplication {
         (pulls, pullRequests) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(16))
     }
 
-    // MARK: The gossip's application
+    // MARK: GossipApplication
 
     package func receive(_ message: [UInt8], from sender: GossipAddress) -> Bool {
         inbox.add(message)
-        // What is new goes on by the replicator's own queue.
+        // The replicator forwards new operations through its own queue.
         return false
     }
 
@@ -69,7 +69,7 @@ package final class ReplicationService: GossipApplication {
 
     // MARK: Running
 
-    /// The node that this runs on. From now on it says who it is.
+    /// Attaches the gossip node, after which the service responds to peers' hellos.
     package func attach(_ node: GossipNode) { sync.attach(node) }
 
     /// Replicates until the task is cancelled.
@@ -101,7 +101,7 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
-    /// Looks at the members whenever one comes, goes, or changes, and once a second in case an event was lost.
+    /// Refreshes the peers on every membership event, and once a second in case an event was dropped.
     private func followMembers(_ node: GossipNode) async {
         await withDiscardingTaskGroup { group in
             group.addTask {
@@ -132,7 +132,8 @@ package final class ReplicationService: GossipApplication {
         setPeers(addresses, ready: ready, node)
     }
 
-    /// Under one lock, so that of two looks at a time the replicator takes the one that stays.
+    /// Updates the addresses and the replicator under one lock, so that concurrent refreshes cannot leave them
+    /// inconsistent.
     private func setPeers(_ addresses: [String: GossipAddress], ready: [String], _ node: GossipNode) {
         let effects: [ReplicatorEffect] = state.withLock { state in
             let (addresses, ready) = state.isAway ? ([:], []) : (addresses, ready)
@@ -145,7 +146,7 @@ package final class ReplicationService: GossipApplication {
         perform(effects, node)
     }
 
-    /// Gives the replicator events, and carries out what it wants.
+    /// Feeds events to the replicator and performs its effects.
     private func step(_ events: [ReplicatorEvent], _ node: GossipNode) {
         guard !events.isEmpty else { return }
         let effects = state.withLock { state in
@@ -263,18 +264,18 @@ package final class ReplicationService: GossipApplication {
         }
     }
 
-    // MARK: From outside
+    // MARK: Control
 
-    /// Tells the others what is left of the leases that this node counts. To be called before the gossip leaves.
+    /// Hands this node's leases over to its successor. Call this before the gossip node leaves.
     package func leave(on node: GossipNode) { step([.leaving], node) }
 
-    /// The gossip has left: nobody is this node's peer until `returned`.
+    /// Reports that the gossip node has left. The service has no peers until `returned` is called.
     package func left(_ node: GossipNode) {
         state.withLock { $0.isAway = true }
         setPeers([:], ready: [], node)
     }
 
-    /// The gossip is a member again. On return the peers that it knows by now are the replicator's.
+    /// Reports that the gossip node is a member again. On return, the replicator has all currently known peers.
     package func returned(_ node: GossipNode) async {
         state.withLock { $0.isAway = false }
         await lookAtMembers(node)
@@ -284,7 +285,7 @@ package final class ReplicationService: GossipApplication {
 
     package func allowSkew(_ isAllowed: Bool, on node: GossipNode) { step([.allowSkew(isAllowed)], node) }
 
-    /// Why the node is not ready; nil when it is.
+    /// The reason that the node is not ready, or nil if it is.
     package var notReady: String? { state.withLock { $0.replicator.notReady } }
 
     package var status: ReplicationStatus {
@@ -302,25 +303,25 @@ package final class ReplicationService: GossipApplication {
     }
 }
 
-/// How the replication does, at one moment.
+/// A snapshot of the replication state.
 package struct ReplicationStatus: Sendable {
     package let phase: ReplicatorPhase
-    /// Why the node is not ready; nil when it is.
+    /// The reason that the node is not ready, or nil if it is.
     package let notReady: String?
     package let peers: [String]
-    /// When this node last had the same as a peer, in milliseconds of the clock that `now` is of.
+    /// When this node was last in sync with each peer, in milliseconds on the same clock as `now`.
     package let agreements: [String: Int64]
     package let now: Int64
     package let counters: ReplicatorCounters
     package let leases: LeaseKeeper.Counts
-    /// Whether leases whose time is over are being kept.
+    /// Whether overdue leases are currently being preserved.
     package let preserves: Bool
     package let preservation: Preservation?
-    /// Leases that are over and that this node keeps, since too many were at once or since their service ends slowly.
+    /// The number of overdue leases preserved because of mass expiry or the per-service rate limit.
     package let preservedLeases: Int
     package let clock: ClockWatch.Verdict
     package let queued: (count: Int, bytes: Int)
-    /// Messages that came faster than they could be looked at.
+    /// The number of messages dropped because the inbox was full.
     package let messagesDropped: Int
     package let sync: SyncCounters
     package var lastRejoin: Rejoin?

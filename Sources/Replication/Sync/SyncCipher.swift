@@ -1,8 +1,8 @@
 import Cryptography
 
-/// Protects the records of one direction of a sync stream: AES-256-GCM with a counter as nonce, or, in a cluster
-/// without keys, a checksum of counter, direction and octets. Either way a record that is changed, cut, repeated, left
-/// out or from elsewhere is refused.
+/// Protects the records in one direction of a sync stream, with AES-256-GCM and a counter nonce. Without gossip keys it
+/// uses a checksum of the counter, direction and data instead. Both detect records that are modified, truncated,
+/// replayed, dropped or misdirected.
 struct SyncCipher: Sendable {
     enum Direction: UInt8, Sendable {
         case fromDialler = 0
@@ -15,7 +15,7 @@ struct SyncCipher: Sendable {
     }
 
     private let protection: Protection
-    /// Records so far, in both ways of use: the number of the next one.
+    /// The sequence number of the next record.
     private var counter: UInt64 = 0
 
     init(_ cipher: AESGCM) { protection = .seal(cipher) }
@@ -39,7 +39,7 @@ struct SyncCipher: Sendable {
         }
     }
 
-    /// Gives what the next record protects.
+    /// Verifies the next record and returns its plaintext.
     mutating func open(_ record: [UInt8]) throws(SyncFailure) -> [UInt8] {
         let number = try next()
         switch protection {

@@ -1,16 +1,17 @@
-/// What the sync streams counted, from the start on.
+/// Counters of the sync streams since the start.
 package struct SyncCounters: Hashable, Sendable {
-    /// Sessions of one side.
+    /// The session counters for one role, pulling or serving.
     package struct Side: Hashable, Sendable {
         package var started = 0
         package var completed = 0
-        /// All pages came, and a removal was forgotten on the way, or somebody began anew.
+        /// Sessions that delivered all pages but were invalidated, because a tombstone expired or a node started afresh
+        /// meanwhile.
         package var void = 0
-        /// All pages came, and some operations could not be taken over.
+        /// Sessions that delivered all pages but had operations rejected.
         package var refused = 0
-        /// Ended before their last page, for any reason but `busy`.
+        /// Sessions that ended before their last page, for any reason except `busy`.
         package var aborted = 0
-        /// Not begun: the peer, or this node, had too many.
+        /// Sessions not started because the peer or this node was at its limit.
         package var busy = 0
         package var resets = 0
         package var repairs = 0
@@ -23,36 +24,36 @@ package struct SyncCounters: Hashable, Sendable {
         package init() {}
     }
 
-    /// What this node asked others for.
+    /// The sessions that this node requested.
     package var pulled = Side()
-    /// What others asked this node for. `completed` and `void` say what was sent; `refused` is not known here.
+    /// The sessions that peers requested. `completed` and `void` describe what was sent, and `refused` is always zero.
     package var served = Side()
-    /// Pulls that this node itself had no place for; in `pulled.busy` too.
+    /// Pulls rejected by this node's own limit. They are also counted in `pulled.busy`.
     package var busyHere = 0
-    /// Octets of records.
+    /// Record bytes received and sent.
     package var bytesIn = 0
     package var bytesOut = 0
 
-    // Streams that were given up, and why.
-    /// More streams of others than may be.
+    // Failed streams, by reason.
+    /// Inbound streams rejected at the limit.
     package var streamsBeyondLimit = 0
-    /// Hellos that are none, of unknown versions, or without encryption.
+    /// Hellos with an invalid key, an unsupported version or no encryption.
     package var badHellos = 0
-    /// Records that were changed, cut, repeated, reordered, or of another stream.
+    /// Records that were modified, truncated, replayed, reordered or from another stream.
     package var notAuthentic = 0
-    /// Messages, frames, contexts and pages that cannot be, or have no place.
+    /// Invalid or unexpected records, frames, contexts and pages.
     package var malformed = 0
     package var messagesTooLong = 0
     package var stalled = 0
     package var overTime = 0
-    /// Streams that the other side closed in the middle, or that were never opened.
+    /// Streams that the peer closed early or that could not be opened.
     package var closed = 0
-    /// Frames of kinds or versions that are not known here: skipped.
+    /// Frames skipped because of an unknown kind or version.
     package var unknownFrames = 0
 
     package init() {}
 
-    /// Counts what ended a stream.
+    /// Counts the error that ended a stream.
     mutating func count(_ failure: SyncFailure) {
         switch failure {
         case .versions, .plainRefused, .badKey: badHellos += 1

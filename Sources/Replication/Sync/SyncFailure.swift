@@ -1,45 +1,45 @@
 package import RegistryStore
 
-/// Why a sync stream came to nothing. What its pages brought stays; the next one brings the rest.
+/// The reason that a sync failed. Pages already received remain applied, and the next sync fetches the rest.
 package enum SyncFailure: Error, Hashable, Sendable {
-    /// This node, or its side of the streams, is shut down or not attached.
+    /// The node or its `SyncStreams` is stopped, or no node is attached.
     case stopped
     case cancelled
-    /// As many of this node's own are under way as may be.
+    /// This node is at its limit of concurrent pulls.
     case busyHere
-    /// The peer serves as many as it does at a time.
+    /// The peer is at its limit of concurrent sessions.
     case busy(retryMilliseconds: Int64)
-    /// The peer said good bye for another reason.
+    /// The peer sent a `bye` frame for another reason.
     case bye(ByeFrame.Reason)
-    /// No stream: nobody there, no answer, another key or label.
+    /// The stream could not be opened: no connection, no response, or a different key or label.
     case unreachable(String)
-    /// The peer closed before the end.
+    /// The peer closed the stream before the last page.
     case closed
-    /// Nothing went on for so long.
+    /// The stream made no progress for this long.
     case stalled(milliseconds: Int64)
-    /// It took longer than a stream may.
+    /// The stream exceeded its maximum duration.
     case overTime(milliseconds: Int64)
-    /// None of the versions that the peer speaks is known here.
+    /// The peer supports no frame version that this node does.
     case versions(ClosedRange<UInt8>)
-    /// A hello without public key, although there are gossip keys.
+    /// The peer's hello has no public key although gossip is encrypted.
     case plainRefused
-    /// A public key that is none, or that nobody asked for.
+    /// The peer's public key is invalid or unexpected.
     case badKey
-    /// The record with this number, counted from 0, is changed, cut, repeated, out of order, or of another stream.
+    /// The record with this 0-based number was modified, truncated, replayed, reordered or from another stream.
     case notAuthentic(record: UInt64)
     case unsealable(String)
-    /// A record that is no part of a message.
+    /// A record has an invalid continuation byte or no data.
     case badRecord
     case messageTooLong(limit: Int)
-    /// Bytes that are no frame.
+    /// A frame could not be decoded.
     case frame(FrameError)
-    /// A frame of this kind has no place here.
+    /// A frame of this kind is not allowed at this point.
     case unexpected(String)
-    /// A page of a session that was not asked for.
+    /// A page belongs to a different session.
     case otherSession
-    /// A page that contradicts others.
+    /// A page is inconsistent with earlier ones.
     case page(SyncError)
-    /// A context that cannot be.
+    /// The peer sent an invalid causal context.
     case badContext
 }
 
@@ -74,7 +74,7 @@ extension SyncFailure: CustomStringConvertible {
 }
 
 extension Frame {
-    /// The kind, for people.
+    /// The name of the frame's kind, for error messages.
     var name: String {
         switch body {
         case .delta: "delta"

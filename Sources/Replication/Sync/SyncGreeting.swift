@@ -1,23 +1,23 @@
 import Cryptography
 
-/// One side's hello, and the keys that come of both.
+/// One side of the sync handshake: its hello, and the key agreement.
 ///
 ///     shared    = X25519(own private key, other public key)
-///     key       = HKDF-SHA256(shared, salt: nonce of dialler || nonce of answerer, info, 32 octets)
+///     key       = HKDF-SHA256(shared, salt: nonce of dialler || nonce of acceptor, info, 32 bytes)
 ///     info      = "regdns/sync/1" || length of label || label || SHA-256(hello of dialler)
-///                 || SHA-256(hello of answerer) || direction (0 from the dialler, 1 from the answerer)
+///                 || SHA-256(hello of acceptor) || direction (0 from the dialler, 1 from the acceptor)
 ///
-/// No gossip key is in it: during a rotation the two sides may seal with different ones. The hellos themselves
-/// travel sealed by the gossip key of who sends them, under the label, so nobody outside can make or change one; a
-/// repeated old one is of no use to who does not know its private key.
+/// The gossip key is not an input, because the two sides may have different primary keys during a rotation. Each hello
+/// is encrypted with its sender's gossip key and bound to the label, so an outsider cannot forge or modify one. A
+/// replayed hello is useless without its private key.
 struct SyncGreeting: Sendable {
     let hello: HelloFrame
-    /// The hello as it travels.
+    /// The encoded hello.
     let bytes: [UInt8]
     /// Nil in a cluster without keys.
     private let privateKey: X25519PrivateKey?
 
-    /// Nonce and key are used for one stream.
+    /// The nonce and key must be used for one stream only.
     init(node: String, origin: UInt64, digest: DigestFrame, nonce: [UInt8], privateKey: X25519PrivateKey?) {
         hello = HelloFrame(
             versions: Frame.version...Frame.version, node: node, origin: origin, nonce: nonce,
@@ -26,7 +26,7 @@ struct SyncGreeting: Sendable {
         self.privateKey = privateKey
     }
 
-    /// What a peer's first message says.
+    /// Decodes a peer's hello and checks its versions.
     static func read(_ bytes: [UInt8]) throws(SyncFailure) -> HelloFrame {
         let frame: Frame
         do throws(FrameError) {
@@ -39,11 +39,11 @@ struct SyncGreeting: Sendable {
         return hello
     }
 
-    /// The ciphers for what this side sends and for what it gets.
+    /// Derives the ciphers for both directions.
     ///
     /// - Parameters:
-    ///   - other: the other side's hello, as it came.
-    ///   - isDialler: whether this side has dialled.
+    ///   - other: The peer's encoded hello, exactly as received.
+    ///   - isDialler: Whether this side opened the stream.
     func agree(
         with other: [UInt8], isDialler: Bool, label: [UInt8]
     ) throws(SyncFailure) -> (sends: SyncCipher, receives: SyncCipher) {
@@ -74,7 +74,7 @@ struct SyncGreeting: Sendable {
 }
 
 extension SyncGreeting {
-    /// A greeting with a fresh nonce, and a fresh key if it is to be sealed. Both are the system's random numbers.
+    /// Creates a handshake with a new nonce and, if `isSealed`, a new key pair, both from the system generator.
     static func fresh(node: String, origin: UInt64, digest: DigestFrame, isSealed: Bool) -> SyncGreeting {
         SyncGreeting(
             node: node, origin: origin, digest: digest, nonce: .random(count: HelloFrame.nonceBytes),

@@ -1,9 +1,9 @@
 import NIOCore
 
-/// Frames over a stream whose hellos have been exchanged. A message is one frame in one or more records, each protected
-/// by a `SyncCipher`: a first octet (1 when more of the message follows, else 0), then octets of the frame.
+/// Sends and receives frames on a stream after the handshake. Each frame is split into records protected by a
+/// `SyncCipher`. A record holds a continuation byte (1 if more follows, otherwise 0) and part of the frame.
 ///
-/// It belongs to one task.
+/// It must be used from a single task.
 final class SyncLink {
     private var records: NIOAsyncChannelInboundStream<ByteBuffer>.AsyncIterator
     private let writer: NIOAsyncChannelOutboundWriter<ByteBuffer>
@@ -15,14 +15,15 @@ final class SyncLink {
     private(set) var bytesIn = 0
     private(set) var bytesOut = 0
 
-    /// What is counted as it happens.
+    /// A statistics update, reported as it happens.
     enum Event {
         case bytesIn(Int)
         case bytesOut(Int)
         case unknownFrame
     }
 
-    /// Most octets of a frame in a record: with what protects them, well below `TransportLimits.frameBytes`.
+    /// The maximum frame bytes per record. With the cipher's overhead this stays well below
+    /// `TransportLimits.frameBytes`.
     static let partMax = 524_288
 
     init(
@@ -39,7 +40,7 @@ final class SyncLink {
 
     // MARK: Sending
 
-    /// Returns when the stream has room for more.
+    /// Sends a frame, suspending while the stream is not writable.
     func send(_ frame: Frame) async throws {
         let bytes = frame.encoded()
         var start = 0
@@ -56,7 +57,7 @@ final class SyncLink {
 
     // MARK: Receiving
 
-    /// The next frame that this version knows; nil when the peer has closed.
+    /// Returns the next frame of a known kind and version, or nil if the peer has closed the stream.
     func receive() async throws -> Frame? {
         while let message = try await message() {
             do throws(FrameError) {

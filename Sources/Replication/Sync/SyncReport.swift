@@ -1,31 +1,32 @@
 package import RegistryStore
 
-/// What a sync that this node asked for has done.
+/// The result of a pull.
 package struct SyncReport: Sendable {
-    /// The peer's hello: who it is, and what it had when the stream began.
+    /// The peer's hello, with its identity and its digest at the start of the stream.
     package let peer: HelloFrame
     /// Never `open`.
     package internal(set) var state = SyncProgress.State.open
     package internal(set) var wasReset = false
-    /// The peer gave the repair that was asked for.
+    /// Whether the peer honoured the repair request.
     package internal(set) var wasRepair = false
     package internal(set) var pages = 0
-    /// Operations that came.
+    /// The number of operations received.
     package internal(set) var operations = 0
-    /// Entries changed here.
+    /// The number of local entries that changed.
     package internal(set) var changes = 0
-    /// Operations that became the last word on their keys.
+    /// The number of operations that became the latest version of their key.
     package internal(set) var fresh = 0
-    /// Operations that this node could not take over; then nothing is joined.
+    /// The number of operations rejected. If there are any, the peer's causal context is not merged.
     package internal(set) var refused = 0
-    /// Entries that a reset removed.
+    /// The number of entries that a reset removed.
     package internal(set) var dropped = 0
-    /// Entries that a reset would have removed, had their leases not been running here.
+    /// The number of entries that a reset would have removed but that were rewritten because their leases are active
+    /// here.
     package internal(set) var reasserted = 0
-    /// Octets of records, both ways; the hellos are not among them.
+    /// Record bytes received and sent, excluding the hellos.
     package internal(set) var bytesIn = 0
     package internal(set) var bytesOut = 0
-    /// From the dialling to the end.
+    /// The duration, including connection setup.
     package internal(set) var milliseconds: Int64 = 0
 
     package var isComplete: Bool { state == .complete }
@@ -33,7 +34,7 @@ package struct SyncReport: Sendable {
 
     init(peer: HelloFrame) { self.peer = peer }
 
-    /// Takes in what a page brought and did.
+    /// Adds the result of one page.
     mutating func add(_ page: SyncPage, _ progress: SyncProgress) {
         switch page.opening {
         case .reset: wasReset = true

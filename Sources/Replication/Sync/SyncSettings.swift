@@ -1,37 +1,37 @@
 package import Logging
 package import RegistryStore
 
-/// How much the sync streams take. What happens at each bound is in the article SyncStreams.
+/// Limits of the sync streams. The SyncStreams article describes what happens at each limit.
 package struct SyncSettings: Hashable, Sendable {
-    /// Sessions that this node serves at a time; beyond, `bye(busy)`.
+    /// The maximum number of sessions served concurrently. Further requests get `bye(busy)`.
     package var servedMax = 4
-    /// Streams of others at a time, those included that have asked for nothing yet; beyond, they are closed.
+    /// The maximum number of inbound streams, including those without a session yet. Further streams are closed.
     package var streamsMax = 16
-    /// Syncs that this node asks for at a time; beyond, `busyHere`.
+    /// The maximum number of concurrent pulls. Further pulls throw `busyHere`.
     package var pulledMax = 2
-    /// When a peer is told to come back.
+    /// The retry delay sent to a peer when this node is busy.
     package var retryMilliseconds: Int64 = 1_000
-    /// The longest time that a busy peer's advice counts for.
+    /// The longest retry delay accepted from a busy peer, in milliseconds.
     package var retryMax: Int64 = 60_000
-    /// A stream on which nothing goes on for so long is closed.
+    /// A stream that makes no progress for this long is closed.
     package var stallMilliseconds: Int64 = 10_000
-    /// So is one that takes longer than this.
+    /// The maximum duration of a stream.
     package var streamMilliseconds: Int64 = 600_000
-    /// About how large a page is.
+    /// The approximate size of a page.
     package var pageBytes = 262_144
     package var pageOperations = 1_024
-    /// The longest message of a peer that was asked.
+    /// The maximum size of a frame from the serving peer.
     package var answerBytes = 16_777_216
-    /// The longest message of a peer that asks.
+    /// The maximum size of a frame from the requesting peer.
     package var wantBytes = 4_194_304
 
     package init() {}
 }
 
-/// What sync streams take from outside.
+/// The injected dependencies of `SyncStreams`.
 package struct SyncEnvironment: Sendable {
     package var clock = RegistryClock.system
-    /// Waits for so many milliseconds; it may end early.
+    /// Sleeps for the given milliseconds. It may return early.
     package var sleep: @Sendable (Int64) async throws -> Void = { try await Task.sleep(for: .milliseconds($0)) }
     package var logger = Logger(label: "regdns.sync")
 

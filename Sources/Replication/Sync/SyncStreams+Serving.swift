@@ -1,8 +1,7 @@
 import RegistryStore
 
 extension SyncStreams {
-    /// Serves a peer's stream: answers its hello, gives what it asks for, and returns when it has closed. To be called
-    /// by `GossipApplication.serve`.
+    /// Serves an inbound sync stream until the peer closes it. Call this from `GossipApplication.serve`.
     package func serve(_ stream: GossipStream) async {
         do {
             guard let node = try beginStream() else { return }
@@ -22,14 +21,14 @@ extension SyncStreams {
         let ciphers = try greeting.agree(with: stream.first, isDialler: false, label: node.label)
         try await stream.answer(greeting.bytes)
         let link = link(stream, ciphers, messageMax: settings.wantBytes, watch)
-        // A place for a session is taken with the want, which only the one who made the hello can protect.
+        // Take a session slot only for a valid want, which someone replaying a hello cannot produce.
         while let frame = try await link.receive() {
             guard case .want(let want) = frame.body else { throw SyncFailure.unexpected(frame.name) }
             try await give(want, isRepair: frame.extensions.contains(.repair), over: link)
         }
     }
 
-    /// One session. Each page is made when the stream has room for it.
+    /// Serves one session. Each page is built only when the stream is writable.
     private func give(_ want: WantFrame, isRepair: Bool, over link: SyncLink) async throws {
         guard let context = CausalContext(checking: want.context, limits: registry.limits) else {
             throw SyncFailure.badContext

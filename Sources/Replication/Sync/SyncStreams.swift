@@ -4,10 +4,9 @@ import NIOCore
 package import RegistryStore
 import Synchronization
 
-/// Whole syncs between two nodes, over streams of the gossip's own type: asked of others (`pull`), and given to others
-/// (`serve`).
+/// Syncs registries between two nodes over gossip application streams, as the client (`pull`) and the server (`serve`).
 ///
-/// The registry's work (making pages, merging them) is done in the task that calls, never on the gossip's event loop.
+/// Pages are built and merged in the calling task, never on the gossip event loop.
 package final class SyncStreams: Sendable {
     let registry: Registry
     let settings: SyncSettings
@@ -24,7 +23,7 @@ package final class SyncStreams: Sendable {
         var counters = SyncCounters()
     }
 
-    /// - Parameter node: the name in its hellos.
+    /// - Parameter node: The node name to send in hellos.
     package init(
         registry: Registry, node: String, settings: SyncSettings = SyncSettings(),
         environment: SyncEnvironment = SyncEnvironment()
@@ -35,22 +34,22 @@ package final class SyncStreams: Sendable {
         self.environment = environment
     }
 
-    /// The node whose streams these are. It is not kept alive. Until then all syncs fail with `stopped`.
+    /// Attaches the gossip node, which is held weakly. Until then, every sync fails with `stopped`.
     package func attach(_ node: GossipNode) { state.withLock { $0.node = node } }
 
-    /// From now on nothing is asked for, and who asks is told good bye. Sessions under way go on to their end.
+    /// Rejects new pulls and responds to new requests with `bye`. Sessions in progress run to completion.
     package func stop() { state.withLock { $0.isStopped = true } }
 
     package var counters: SyncCounters { state.withLock { $0.counters } }
 
-    // MARK: Asking
+    // MARK: Pulling
 
-    /// Asks a peer for all that this node lacks, and takes it over.
+    /// Fetches and merges everything that the peer has and this node lacks.
     ///
-    /// - Parameter isRepair: for entries that differ though both know of the same (`DigestVerdict.diverged`): asks for
-    ///   everything, and takes it over whatever this node's context says. Let one of the two do so at a time.
-    /// - Returns: what came; look at its `state`, for a session may be void, and is then asked for again.
-    /// - Throws: why the session did not come to its end. What came before stays.
+    /// - Parameter isRepair: Requests the peer's full state and merges it regardless of the local causal context, to
+    ///   fix `DigestVerdict.diverged`. Only one of the two nodes should repair at a time.
+    /// - Returns: The result. Check its `state`, because a void session must be repeated.
+    /// - Throws: If the session did not finish. Pages already received remain applied.
     package func pull(from peer: GossipAddress, isRepair: Bool = false) async throws(SyncFailure) -> SyncReport {
         let node = try beginPull()
         let start = environment.clock.monotonicMilliseconds()
@@ -72,9 +71,9 @@ package final class SyncStreams: Sendable {
         }
     }
 
-    /// Asks a peer for its hello alone: who it is, and what it has.
+    /// Fetches only the peer's hello, with its identity and digest.
     ///
-    /// - Parameter timeout: milliseconds; nil: those without progress after which any stream is given up.
+    /// - Parameter timeout: The timeout in milliseconds. Defaults to `SyncSettings.stallMilliseconds`.
     package func greet(_ peer: GossipAddress, timeout: Milliseconds? = nil) async throws(SyncFailure) -> HelloFrame {
         guard let node = state.withLock({ $0.isStopped ? nil : $0.node }) else { throw .stopped }
         do {
@@ -131,11 +130,11 @@ package final class SyncStreams: Sendable {
         }
     }
 
-    /// Sends the want, and takes over the pages.
+    /// Sends the want and merges the pages of the response.
     private func take(over link: SyncLink, from hello: HelloFrame, isRepair: Bool) async throws -> SyncReport {
         var report = SyncReport(peer: hello)
         var session = registry.beginSession(isRepair: isRepair, mayHold: true)
-        // What came before a failure stays.
+        // Apply buffered pages even if the session fails.
         defer { registry.takeHeld(of: &session) }
         let number = UInt64.random(in: .min ... .max)
         let want = WantFrame(session: number, context: session.rows)
@@ -170,7 +169,7 @@ package final class SyncStreams: Sendable {
         throw SyncFailure.closed
     }
 
-    // MARK: For both sides
+    // MARK: Shared helpers
 
     func count(_ body: (inout SyncCounters) -> Void) { state.withLock { body(&$0.counters) } }
 
@@ -201,9 +200,9 @@ package final class SyncStreams: Sendable {
         }
     }
 
-    // MARK: Places of the serving side
+    // MARK: Limits of the serving side
 
-    /// A place for a stream of a peer; nil when there is none. `endStream` gives it back.
+    /// Reserves a slot for an inbound stream, or returns nil at the limit. `endStream` releases it.
     func beginStream() throws(SyncFailure) -> GossipNode? {
         try state.withLock { state throws(SyncFailure) in
             guard let node = state.node else { throw .stopped }
@@ -218,7 +217,7 @@ package final class SyncStreams: Sendable {
 
     func endStream() { state.withLock { $0.streams -= 1 } }
 
-    /// A place for a session, which `endSession` gives back; or why there is none.
+    /// Reserves a session slot, or returns the `bye` to send instead. `endSession` releases it.
     func beginSession() -> ByeFrame? {
         state.withLock { state in
             guard !state.isStopped else { return ByeFrame(reason: .stopping) }
@@ -253,7 +252,7 @@ extension SyncCounters.Side {
 }
 
 extension SyncFailure {
-    /// What the gossip's node and its channels throw.
+    /// Maps an error from the gossip node or its channels.
     init(_ error: any Error) {
         switch error {
         case let failure as SyncFailure: self = failure

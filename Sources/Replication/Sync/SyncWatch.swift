@@ -1,7 +1,7 @@
 import RegistryStore
 import Synchronization
 
-/// Ends what a stream does when nothing goes on any more, or when it takes too long.
+/// Cancels a sync that stops making progress or exceeds its maximum duration.
 final class SyncWatch: Sendable {
     private let last: Atomic<Int64>
     private let settings: SyncSettings
@@ -13,10 +13,10 @@ final class SyncWatch: Sendable {
         last = Atomic(environment.clock.monotonicMilliseconds())
     }
 
-    /// Something went on.
+    /// Resets the stall timeout.
     func progress() { last.store(environment.clock.monotonicMilliseconds(), ordering: .relaxed) }
 
-    /// Runs `body` until it ends, or until it is cancelled because there is no progress.
+    /// Runs `body`, cancelling it and throwing if either timeout expires.
     func run<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) async throws -> Value {
         try await withThrowingTaskGroup(of: Value?.self) { group in
             group.addTask { try await body() }
@@ -30,7 +30,7 @@ final class SyncWatch: Sendable {
         }
     }
 
-    /// Throws when time is over.
+    /// Waits until a timeout expires, then throws.
     private func guardProgress() async throws {
         let start = environment.clock.monotonicMilliseconds()
         while true {
@@ -39,7 +39,7 @@ final class SyncWatch: Sendable {
             let untilEnd = start &+ settings.streamMilliseconds &- now
             if untilStall <= 0 { throw SyncFailure.stalled(milliseconds: settings.stallMilliseconds) }
             if untilEnd <= 0 { throw SyncFailure.overTime(milliseconds: settings.streamMilliseconds) }
-            // Looks in between too, for clocks that do not run as sleep does.
+            // Poll as well, because an injected clock may not advance in step with `sleep`.
             let between = max(settings.stallMilliseconds / 10, 1)
             try await environment.sleep(min(untilStall, untilEnd, between))
         }

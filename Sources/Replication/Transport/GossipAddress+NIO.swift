@@ -3,13 +3,13 @@ package import Memberlist
 import NIOCore
 
 extension GossipAddress {
-    /// nil for what is no IP address. An IPv6 scope is left out.
+    /// Returns nil unless this is an IP socket address. An IPv6 scope is dropped.
     init?(_ address: SocketAddress) {
         guard let text = address.ipAddress, let port = address.port.flatMap(UInt16.init(exactly:)) else { return nil }
         self.init(ipText: text, port: port)
     }
 
-    /// nil for what is no IP address.
+    /// Returns nil unless `text` is an IP address.
     package init?(ipText text: String, port: UInt16) {
         let text = text.prefix { $0 != "%" }.utf8
         if let four = IPAddressText.ipv4(Array(text)) {
@@ -21,8 +21,8 @@ extension GossipAddress {
         }
     }
 
-    /// - Parameter isIPv6: the socket's family; an IPv4 address is written into IPv6's form for it.
-    /// - Returns: nil for IPv6 on a socket of IPv4.
+    /// - Parameter isIPv6: Whether the socket is IPv6. An IPv4 address is then mapped to IPv6.
+    /// - Returns: Nil for an IPv6 address on an IPv4 socket.
     func socketAddress(isIPv6: Bool) -> SocketAddress? {
         if ip.count == 16, !isIPv6 { return nil }
         let mapped = [UInt8](repeating: 0, count: 10) + [0xff, 0xff]
@@ -30,7 +30,7 @@ extension GossipAddress {
         return try? SocketAddress(packedIPAddress: ByteBuffer(bytes: octets), port: Int(port))
     }
 
-    /// As it is, for dialling.
+    /// The socket address in its own family, for dialling.
     var socketAddress: SocketAddress? { socketAddress(isIPv6: ip.count == 16) }
 
     var isAny: Bool { ip.allSatisfy { $0 == 0 } }
@@ -39,7 +39,7 @@ extension GossipAddress {
 }
 
 extension FixedWidthInteger {
-    /// Big-endian.
+    /// The bytes in big-endian order.
     var octets: [UInt8] {
         stride(from: Self.bitWidth - 8, through: 0, by: -8).map { UInt8(truncatingIfNeeded: self >> $0) }
     }

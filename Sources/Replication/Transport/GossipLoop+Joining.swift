@@ -1,7 +1,7 @@
 import Memberlist
 import NIOCore
 
-/// A `join` that waits for its dials.
+/// A `join` that is waiting for the results of its dials.
 final class JoinWait {
     private var open: Set<GossipAddress>
     private var merged: Set<GossipAddress> = []
@@ -12,7 +12,7 @@ final class JoinWait {
         self.promise = promise
     }
 
-    /// - Returns: whether it is over.
+    /// Records the result of one dial and returns whether the join is complete.
     func answered(_ address: GossipAddress, _ isMerged: Bool) -> Bool {
         guard open.remove(address) != nil else { return false }
         if isMerged { merged.insert(address) }
@@ -21,15 +21,16 @@ final class JoinWait {
         return true
     }
 
-    /// Reports what was reached so far. Called once: whoever is over is on no list.
+    /// Completes the join with the addresses merged so far. It runs only once, because a completed join is removed from
+    /// the list.
     func end() { promise.succeed(merged) }
 }
 
 extension GossipLoop {
-    /// How long a dial may be over its deadline.
+    /// The extra time allowed beyond the stream timeout.
     private static let joinGrace: Milliseconds = 2_000
 
-    /// - Parameter event: `join` or `exchange`, with these addresses.
+    /// - Parameter event: A `join` or `exchange` event with the same addresses.
     func join(_ addresses: [GossipAddress], by event: CoreEvent, _ promise: EventLoopPromise<Set<GossipAddress>>) {
         let others = Set(addresses).subtracting([address])
         guard !isStopped, !others.isEmpty else { return promise.succeed([]) }
@@ -37,7 +38,7 @@ extension GossipLoop {
         joins.append(wait)
         let time = settings.timing.streamTimeout + Self.joinGrace
         eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(time)) { [weak self, weak wait] in
-            // A dial that was never made has no answer.
+            // A dial that the core dropped at its limit never reports a result.
             guard let self, let wait, self.joins.contains(where: { $0 === wait }) else { return }
             self.joins.removeAll { $0 === wait }
             wait.end()

@@ -1,7 +1,7 @@
 import Memberlist
 import NIOCore
 
-// Packets: one datagram each way is one packet.
+// The UDP side of the loop. Each datagram is one packet.
 
 extension GossipLoop {
     private static let messageCost = 3
@@ -32,7 +32,7 @@ extension GossipLoop {
         datagrams.write(envelope).assumeIsolated().whenFailure { [weak self] _ in self?.counters.socketErrors += 1 }
     }
 
-    /// The application's messages that fit.
+    /// Returns the application's messages to piggyback on a packet.
     private func riders(of packet: OutgoingPacket) -> [[UInt8]] {
         guard packet.room > Self.messageCost, packet.messages.count < 127 else { return [] }
         var room = packet.room
@@ -72,7 +72,7 @@ extension GossipLoop {
     }
 }
 
-/// The end of the packet socket's pipeline.
+/// Passes received datagrams to the `GossipLoop`.
 final class PacketHandler: ChannelInboundHandler {
     typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
@@ -82,6 +82,6 @@ final class PacketHandler: ChannelInboundHandler {
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) { loop.received(unwrapInboundIn(data)) }
 
-    /// A refused packet of before; the socket lives on.
+    /// Counts the error, typically an ICMP rejection of an earlier packet. The socket stays open.
     func errorCaught(context: ChannelHandlerContext, error: any Error) { loop.counters.socketErrors += 1 }
 }

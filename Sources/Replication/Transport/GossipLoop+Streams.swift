@@ -3,12 +3,12 @@ import Memberlist
 import NIOCore
 import NIOPosix
 
-// Streams: others' requests, and this node's.
+// The TCP side of the loop: inbound and outbound streams.
 
 extension GossipLoop {
-    // MARK: Others'
+    // MARK: Inbound streams
 
-    /// A connection of another node. When it throws, the connection is closed.
+    /// Accepts an inbound connection. If this throws, the connection is closed.
     func accept(_ channel: any Channel) throws {
         guard !isStopped else { throw GossipNodeError.stopped }
         guard let peer = channel.remoteAddress.flatMap({ GossipAddress($0) }), admits(peer) else {
@@ -29,7 +29,7 @@ extension GossipLoop {
         counters.streamsIn += 1
     }
 
-    /// Whether one more stream may come; one that says nothing makes room for it.
+    /// Returns whether another stream can be accepted, evicting an idle one if necessary.
     private func makeRoom() -> Bool {
         guard incoming.count >= settings.limits.streams else { return true }
         let silent = incoming.min { $0.stream.heard < $1.stream.heard }
@@ -55,7 +55,7 @@ extension GossipLoop {
         }
     }
 
-    /// As memberlist: who sends an unknown type, or has another label, is not answered.
+    /// Rejects an undecodable stream. As in memberlist, an unknown type or wrong label gets no response.
     private func refuse(_ stream: MessageStream, _ error: GossipWireError) {
         switch error {
         case .unknownType:
@@ -70,14 +70,14 @@ extension GossipLoop {
         stream.answerAndFinish(.error(Array("cannot decode the message".utf8)))
     }
 
-    // MARK: The application's
+    // MARK: Application streams
 
     private func serve(_ stream: MessageStream, first: [UInt8]) {
         do {
             let frames = try own(stream)
             let message = NIOLoopBound(stream, eventLoop: eventLoop)
             let (peer, eventLoop, application, logger) = (stream.peer, eventLoop, application, logger)
-            // It ends with its channel, which `stop` closes.
+            // The task ends when its channel closes, which `stop` ensures.
             Task {
                 do {
                     try await frames.executeThenClose { inbound, outbound in
@@ -96,7 +96,7 @@ extension GossipLoop {
         }
     }
 
-    /// Makes a stream the application's, if there is room.
+    /// Converts a stream to an application stream, or throws `busy` at the limit.
     func own(_ stream: MessageStream) throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         guard !isStopped else { throw GossipNodeError.stopped }
         guard ownStreams.count < settings.limits.ownStreams else {
@@ -110,11 +110,11 @@ extension GossipLoop {
         return frames
     }
 
-    // MARK: This node's
+    // MARK: Outbound streams
 
-    /// Dials, sends a message, reads one.
+    /// Opens a stream, sends one message and reads the response.
     ///
-    /// - Parameter done: called once, at the deadline at the latest; nil for no answer, and for one that is unreadable.
+    /// - Parameter done: Called once, by the deadline. Receives nil if the response is missing or undecodable.
     func exchange(
         _ message: StreamMessage, with address: GossipAddress, until deadline: Milliseconds,
         _ done: @escaping (GossipLoop, StreamMessage?) -> Void
@@ -137,7 +137,7 @@ extension GossipLoop {
         }
     }
 
-    /// - Parameter outcome: called once, at the deadline at the latest.
+    /// - Parameter outcome: Called once, by the deadline.
     func dial(
         _ address: GossipAddress, _ message: StreamMessage, until deadline: Milliseconds,
         _ outcome: @escaping (MessageStream, MessageStream.Outcome) -> Void
@@ -169,7 +169,7 @@ extension GossipLoop {
     }
 }
 
-/// A stream of the application's that was answered.
+/// An outbound application stream whose peer has responded.
 struct OpenedStream: Sendable {
     let answer: [UInt8]
     let frames: NIOAsyncChannel<ByteBuffer, ByteBuffer>
@@ -177,7 +177,7 @@ struct OpenedStream: Sendable {
 }
 
 extension GossipLoop {
-    /// Dials, sends the first message, and waits for the peer's.
+    /// Opens an application stream, sends the first message and waits for the response.
     func open(
         _ first: [UInt8], to address: GossipAddress, until deadline: Milliseconds
     ) -> EventLoopFuture<OpenedStream> {

@@ -2,8 +2,7 @@ import Logging
 import Memberlist
 import NIOCore
 
-/// Everything of a node that changes: the core, the sockets, and what they wait for. It lives on one event loop and is
-/// never touched elsewhere.
+/// The mutable state of a `GossipNode`: the core, the sockets and pending operations. It is confined to one event loop.
 final class GossipLoop {
     let settings: GossipSettings
     let address: GossipAddress
@@ -22,24 +21,24 @@ final class GossipLoop {
     var roundTrips = RoundTrips()
     var keyWarnings = KeyWarnings()
     private var random: any RandomNumberGenerator & Sendable
-    /// Nonces are never drawn of a generator that somebody could seed.
+    /// Nonces never come from the injected generator, which may be seeded.
     var nonces = SystemRandomNumberGenerator()
 
     var datagrams: (any Channel)?
     var listener: (any Channel)?
     private(set) var isStopped = false
 
-    /// Streams of others that wait for their end, by number, the oldest first.
+    /// The open inbound streams with their IDs, oldest first.
     var incoming: [(id: UInt64, stream: MessageStream)] = []
     var lastStream: UInt64 = 0
-    /// Streams that this node dialled, until they are closed or the application's.
+    /// The outbound streams, until they close or become application streams.
     var outgoing: [ObjectIdentifier: MessageStream] = [:]
-    /// Streams of the application's, both ways.
+    /// The application streams, inbound and outbound.
     var ownStreams: [ObjectIdentifier: any Channel] = [:]
-    /// Octets that unfinished incoming streams hold.
+    /// The bytes buffered by incomplete inbound streams.
     var heldStreamBytes = 0
-    /// Octets that unfinished answers to streams of this node's hold: by themselves, so that nobody else's streams can
-    /// keep it from hearing them.
+    /// The bytes buffered by incomplete responses to outbound streams. Counted separately, so that inbound streams
+    /// cannot starve them.
     var heldAnswerBytes = 0
 
     private var waiting: [CoreEvent] = []
@@ -76,7 +75,7 @@ final class GossipLoop {
 
     // MARK: Steps
 
-    /// Gives the core an event and does what it wants done. An event that comes of doing so waits for its turn.
+    /// Feeds an event to the core and performs its effects. Events raised meanwhile are queued.
     func give(_ event: CoreEvent) {
         guard !isStopped else { return }
         waiting.append(event)
@@ -128,7 +127,7 @@ final class GossipLoop {
         }
     }
 
-    // MARK: Notices
+    // MARK: Notifications
 
     private func tell(_ notice: CoreNotice) {
         switch notice {
@@ -156,7 +155,7 @@ final class GossipLoop {
 
     // MARK: Keys
 
-    /// Changes the keys; when it throws, nothing has changed.
+    /// Changes the keys. If it throws, they are unchanged.
     func change(_ change: KeyChain.Change) throws(KeyRingError) {
         try keys.apply(change)
         let ring = keys.ring
@@ -165,9 +164,9 @@ final class GossipLoop {
         give(.setPacketOverhead(security.packetOverhead))
     }
 
-    // MARK: End
+    // MARK: Shutdown
 
-    /// Closes all sockets at once. Nobody is told; `leave` does that.
+    /// Closes all sockets immediately, without sending a leave message.
     func stop() {
         guard !isStopped else { return }
         isStopped = true
@@ -183,7 +182,7 @@ final class GossipLoop {
 }
 
 extension GossipLoop {
-    /// Takes over the sockets and starts.
+    /// Takes ownership of the sockets and starts the core.
     func open(_ sockets: SocketPair) throws {
         datagrams = sockets.datagrams
         listener = sockets.listener
@@ -193,7 +192,7 @@ extension GossipLoop {
         give(.start)
     }
 
-    /// Nobody waits any longer.
+    /// Completes all pending `leave` calls.
     func endLeaves() {
         for promise in leaves { promise.succeed() }
         leaves = []

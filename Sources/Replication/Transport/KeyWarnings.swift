@@ -1,16 +1,16 @@
 import Logging
 import Memberlist
 
-/// Which nodes with another key are told of in the log: each once in five minutes, and only so many of them. Streams
-/// alone are looked at, since anybody could write somebody else's address on a packet.
+/// Rate-limits the warnings about peers with a different key: one per address every five minutes, for a limited number
+/// of addresses. Only streams trigger them, because a packet's source address can be spoofed.
 struct KeyWarnings {
     static let pause: Milliseconds = 300_000
-    /// Nodes that are told of within the pause; `TransportCounters` has the others.
+    /// The maximum number of addresses logged per interval. `TransportCounters` counts all of them.
     static let addressesMax = 16
 
     private var told: [GossipAddress: Milliseconds] = [:]
 
-    /// Whether it is time for a line about this address.
+    /// Returns whether to log a warning for this address now.
     mutating func isDue(_ address: GossipAddress, now: Milliseconds) -> Bool {
         if let last = told[address], now - last < Self.pause { return false }
         if told.count >= Self.addressesMax { told = told.filter { now - $0.value < Self.pause } }
@@ -21,11 +21,11 @@ struct KeyWarnings {
 }
 
 extension GossipLoop {
-    /// Counts a stream that cannot be read for want of a common key, and says so.
+    /// Counts a stream that failed because of a key mismatch, and logs a rate-limited warning.
     ///
     /// - Parameters:
-    ///   - peer: the node's address; that of who dialled has a port of the moment.
-    ///   - isAnswer: whether this node dialled.
+    ///   - peer: The peer's address. For an inbound stream the port is ephemeral.
+    ///   - isAnswer: Whether the failure was in the response to an outbound stream.
     func foreignKey(_ error: GossipWireError, of peer: GossipAddress, isAnswer: Bool) {
         counters.undecryptableStreams += 1
         let node = isAnswer ? peer : peer.with(port: 0)

@@ -1,27 +1,29 @@
 import Memberlist
 import NIOCore
 
-/// One stream, from either side: reads one message, writes one, and is closed; or goes on as the application's.
+/// The channel handler for an inbound or outbound stream. It reads one message and writes one, then closes or becomes
+/// an application stream.
 ///
-/// It ends at its deadline whatever the peer does. All on the event loop.
+/// Unless it has become an application stream, it closes at its deadline whatever the peer does. It is confined to the
+/// event loop.
 final class MessageStream: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    /// What became of the reading.
+    /// The result of reading the message.
     enum Outcome {
         case message(StreamMessage)
         case unreadable(GossipWireError)
-        /// Closed by either side, or too late.
+        /// The stream was closed by either side or timed out.
         case ended
     }
 
     private enum Phase {
         case reading
-        /// The message is there; what else comes is thrown away.
+        /// The message is complete. Further input is discarded.
         case answering
-        /// The application's: all bytes go on to the next handler.
+        /// An application stream. All input is passed to the next handler.
         case own
         case closed
     }
@@ -41,7 +43,7 @@ final class MessageStream: ChannelInboundHandler {
     /// When the peer last sent something.
     private(set) var heard: Milliseconds
 
-    /// - Parameter outcome: called once, on the event loop.
+    /// - Parameter outcome: Called once, on the event loop.
     init(
         _ loop: GossipLoop, peer: GossipAddress, isIncoming: Bool, outcome: @escaping (MessageStream, Outcome) -> Void
     ) {
@@ -55,7 +57,7 @@ final class MessageStream: ChannelInboundHandler {
 
     var isReading: Bool { phase == .reading }
 
-    /// Adds itself to a channel's pipeline.
+    /// Adds this handler to the channel's pipeline and schedules the deadline.
     func attach(to channel: any Channel, until time: Milliseconds) throws {
         self.channel = channel
         try channel.pipeline.syncOperations.addHandler(self)
@@ -122,7 +124,6 @@ final class MessageStream: ChannelInboundHandler {
 
     // MARK: Writing
 
-    /// Writes one message.
     func write(_ message: StreamMessage, promise: EventLoopPromise<Void>? = nil) throws(GossipWireError) {
         let bytes = try loop.streamEncoder.encode(
             message, side: isIncoming ? .answerer : .dialler, random: &loop.nonces)
@@ -131,11 +132,11 @@ final class MessageStream: ChannelInboundHandler {
             promise?.fail(GossipNodeError.stopped)
             return
         }
-        // From here, not from the pipeline's end, where the application's frames may be made.
+        // Write from this context, to bypass the frame encoder of an application stream.
         context.writeAndFlush(wrapOutboundOut(context.channel.allocator.buffer(bytes: bytes)), promise: promise)
     }
 
-    /// Writes the message, and closes when the peer has read it, or at the deadline.
+    /// Writes the response, then closes when the peer does or at the deadline.
     func answerAndFinish(_ message: StreamMessage) {
         do {
             let promise = loop.eventLoop.makePromise(of: Void.self)
@@ -147,29 +148,30 @@ final class MessageStream: ChannelInboundHandler {
         }
     }
 
-    // MARK: The end
+    // MARK: Closing
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         if phase != .own, let event = event as? ChannelEvent, event == .inputClosed { return inputClosed() }
         context.fireUserInboundEventTriggered(event)
     }
 
-    /// Closes after the answer. All at once, and the octets that a peer sent too many would take the answer with them.
+    /// Half-closes after the response. A full close with unread input would send a reset, which can discard the
+    /// response.
     private func closeOutput() {
         guard !isInputClosed else { return close() }
         isOutputClosed = true
         channel?.close(mode: .output, promise: nil)
     }
 
-    /// A peer that closed its own half alone still reads the answer.
+    /// Handles the peer's half-close. The peer can still read the response.
     private func inputClosed() {
         isInputClosed = true
         if phase == .reading || isOutputClosed { close() }
     }
 
-    // MARK: The application's
+    // MARK: Application streams
 
-    /// Stops looking at the bytes: all that follow the first message go to the channel's next handlers, as frames.
+    /// Converts this to an application stream: all input after the first message is passed on as frames.
     func becomeOwn() throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         guard let channel, phase == .answering else { throw GossipNodeError.stopped }
         let limit = loop.settings.limits.frameBytes

@@ -1,9 +1,9 @@
 import Memberlist
 import NIOCore
 
-/// How long members take to answer pings by packet. The core counts milliseconds, which is too coarse for one network.
+/// Measures UDP ping round-trip times. The core's millisecond clock is too coarse for a LAN.
 struct RoundTrips {
-    /// Pings whose answer is awaited; the oldest goes, for it is lost.
+    /// The maximum number of outstanding pings. Beyond it, the oldest is considered lost.
     static let pingsMax = 64
 
     private struct Sent {
@@ -14,10 +14,10 @@ struct RoundTrips {
     }
 
     private var sent: [Sent] = []
-    /// The last one of each member.
+    /// The latest round-trip time of each member.
     private(set) var last: [NodeName: TimeAmount] = [:]
 
-    /// Reads nothing but pings.
+    /// Used only to decode outgoing pings.
     private static let codec = PacketCodec(compresses: false)
 
     mutating func send(_ packet: OutgoingPacket, now: NIODeadline) {
@@ -28,7 +28,7 @@ struct RoundTrips {
         }
     }
 
-    /// An ack that comes from elsewhere is another one's, who was asked to ping.
+    /// Matches acks to pings. An ack from another address was relayed by an indirect ping and is ignored.
     mutating func receive(_ messages: [Message], from sender: GossipAddress, now: NIODeadline) {
         for case .ack(let ack) in messages {
             guard let place = sent.firstIndex(where: { $0.sequence == ack.sequence && $0.address == sender }) else {
@@ -39,7 +39,7 @@ struct RoundTrips {
         }
     }
 
-    /// Forgets those who are no members.
+    /// Drops the measurements of former members.
     mutating func keep(_ members: [Member]) {
         guard last.count > members.count else { return }
         let names = Set(members.map(\.name))

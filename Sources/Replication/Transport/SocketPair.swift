@@ -3,23 +3,26 @@ import Memberlist
 import NIOCore
 import NIOPosix
 
-/// The two sockets of a node, for packets and for streams, on one number.
+/// A node's UDP socket and TCP listener, bound to the same port.
 struct SocketPair {
     let datagrams: any Channel
     let listener: any Channel
     let address: GossipAddress
 
-    /// How often another number is tried when port 0 is asked for and streams have the number of the packets taken.
+    /// For port 0, how many ports to try when the UDP port is already in use for TCP.
     private static let attempts = 16
-    /// As memberlist asks for; the system may give less.
+    /// The receive buffer size that memberlist requests. The kernel may grant less.
     private static let receiveBuffer: ChannelOptions.Types.SocketOption.Value = 2_097_152
     private static let backlog: ChannelOptions.Types.BacklogOption.Value = 256
-    /// The longest datagram, and more than IP carries.
+    /// Larger than any UDP payload.
     private static let datagramBytes = 65_536
 
+    /// Binds both sockets.
+    ///
     /// - Parameters:
-    ///   - open: sockets at the address that are taken over in the place of own ones.
-    ///   - accept: called on the event loop for each connection; closes it by throwing. Nothing is read before `open`.
+    ///   - open: Already bound sockets to use instead of opening new ones.
+    ///   - accept: Called on the event loop for each connection, which is closed if it throws. Nothing is read until
+    ///     `GossipLoop.open`.
     static func bind(
         _ wanted: GossipAddress, _ open: OpenSockets = OpenSockets(), on eventLoop: any EventLoop, unsentBytes: Int,
         accept: @escaping @Sendable (any Channel) throws -> Void
@@ -46,7 +49,7 @@ struct SocketPair {
         throw .cannotBind(wanted, reason: "no port is free for both UDP and TCP")
     }
 
-    /// Descriptors of sockets that somebody else has opened; nil where there is none.
+    /// The descriptors of inherited sockets, or nil to open a new one.
     struct OpenSockets: Sendable {
         var datagrams: Int32?
         var streams: Int32?

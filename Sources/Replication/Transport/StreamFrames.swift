@@ -1,6 +1,6 @@
 import NIOCore
 
-// The application's streams after their first message: frames of three octets' length (big-endian) and their bytes.
+// The framing of application streams after the first message: a three-byte big-endian length, then the payload.
 
 struct StreamFrameDecoder: ByteToMessageDecoder {
     typealias InboundOut = ByteBuffer

@@ -3,7 +3,7 @@ import HTTPServer
 import RegistryStore
 import Tokens
 
-/// Who calls of the etcd port act for: users by their passwords, and whoever has a token of another kind.
+/// Authenticates calls on the etcd port, by user name and password or by any kind of token that the server accepts.
 extension AccessControl: EtcdGate {
     func admit(token: String?) -> EtcdAdmission {
         guard let token else { return admission(authenticator.authenticate(.none)) }
@@ -26,7 +26,7 @@ extension AccessControl: EtcdGate {
         }
     }
 
-    /// Without a token for operators they are on this machine.
+    /// Treats local clients as operators, but only if no operator token is configured.
     func isOperator(peer: String, field: (_ name: String) -> String?) -> Bool {
         operatorToken == nil && PeerText.isFromHere(peer, field: field)
     }
@@ -43,7 +43,7 @@ extension AccessControl: EtcdGate {
     }
 
     private func admission(_ answer: Answering<AuthenticationVerdict>) -> EtcdAdmission {
-        // All modes know at once.
+        // Every authentication mode checks a token synchronously.
         guard case .now(.namespace(let namespace)) = answer else { return .refused }
         return counted(namespace, [])
     }
@@ -54,8 +54,10 @@ extension AccessControl: EtcdGate {
     }
 }
 
-/// Users on the HTTP port, where etcd's v2 API is as well: with their passwords, or with the tokens that they have got
-/// for these. Those with key prefixes have the etcd port: here a request shows no more than its namespace.
+/// Authenticates etcd users on the HTTP port, which also serves the etcd v2 API, by password or session token.
+///
+/// Users who are restricted to key prefixes are refused and must use the etcd port, because HTTP requests can only be
+/// limited to a namespace.
 struct UserAuthenticator: Authenticator {
     let users: UserDirectory
 

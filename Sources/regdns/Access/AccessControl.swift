@@ -5,9 +5,11 @@ import RegistryStore
 import Synchronization
 import Tokens
 
-/// Who requests act for, by the settings. Its files are read again at SIGHUP; one that is broken then changes nothing.
+/// Authenticates requests and applies the access settings: operators, trusted proxies and rate limits.
+///
+/// SIGHUP reloads the key, token and user files. If a file is invalid, its previous version stays in use.
 final class AccessControl: ServerPart {
-    /// What routers ask.
+    /// The authenticator that the HTTP routers use.
     let authenticator: any Authenticator
     let rules: RequestRules
     private let choice: AccessChoice
@@ -17,7 +19,7 @@ final class AccessControl: ServerPart {
     private let quota: RequestQuota
     private let proxies: ProxyList
     private let logger: Logger
-    /// Why files are not in use as they are now.
+    /// The errors from the last reload, one for each file whose previous version is still in use.
     private let problems = Mutex<[UserError]>([])
 
     init(_ choice: AccessChoice, clock: RegistryClock, logger: Logger) throws(UserError) {
@@ -45,7 +47,8 @@ final class AccessControl: ServerPart {
             : UserDirectory(file ?? UserFile(), operatorToken: operatorToken) {
                 Double(clock.unixMilliseconds()) / 1_000
             }
-        // Those first who know theirs for sure: `none` takes every password, and `trusted` every token for a name.
+        // Authenticators that recognise only their own credentials go first, because `none` accepts any password and
+        // `trusted` treats any token as a namespace name.
         var links: [any Authenticator] = []
         if let operatorToken { links.append(operatorToken) }
         if let users { links.append(UserAuthenticator(users: users)) }
@@ -84,14 +87,14 @@ final class AccessControl: ServerPart {
         }
     }
 
-    // MARK: As a part of the server
+    // MARK: ServerPart
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
         let isOther = change.concerns(RegistrySettings.namespaceRate.spec)
         guard change.concerns(ListenerSettings.trustedProxies.spec) || isOther else { return nil }
         return { [quota, proxies] in
             let choice = change.settings.access
-            // Buckets are full again with another bound.
+            // Changing the limit refills all token buckets, so only do it when the setting changed.
             if isOther { quota.use(perSecond: choice.requestsPerSecond ?? 0) }
             proxies.use(choice.trustedProxies)
         }
@@ -135,9 +138,9 @@ final class AccessControl: ServerPart {
     }
 }
 
-/// The proxies of `--trusted-proxies`.
+/// The networks listed in `--trusted-proxies`, which can change at run time.
 private final class ProxyList: Sendable {
-    /// Nil: those of this machine.
+    /// If nil, only loopback addresses are trusted.
     private let networks: Mutex<[NetworkText]?>
 
     init(_ networks: [NetworkText]?) { self.networks = Mutex(networks) }

@@ -1,7 +1,7 @@
 import HTTPServer
 import Tokens
 
-/// What `/metrics` says of access.
+/// Builds the metrics for authentication and rate limiting.
 enum AccessMetrics {
     static func tokens(_ memory: TokenCounts, refused: Int) -> [MetricFamily] {
         [

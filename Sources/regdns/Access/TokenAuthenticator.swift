@@ -5,11 +5,11 @@ import RegistryStore
 import Synchronization
 import Tokens
 
-/// Mode `jwt`: a signed token says which namespace it is for.
+/// Implements the `jwt` authentication mode, in which a signed token names its namespace.
 final class TokenAuthenticator: Authenticator {
     private struct State {
         var keys: TokenKeys
-        /// Grows whenever the keys change: what was checked with others is not remembered.
+        /// Incremented when the keys change, so that a token verified with the old keys is not cached afterwards.
         var generation = 0
         var memory = TokenMemory<Namespace>()
         var refused = 0
@@ -22,7 +22,7 @@ final class TokenAuthenticator: Authenticator {
     private let warnings: WarningLimiter
     private let logger: Logger
 
-    /// - Parameter takesPrefix: whether `jwt.` may stand in front of a token.
+    /// - Parameter takesPrefix: Whether a token may have the prefix `jwt.`.
     init(_ keys: TokenKeys, requirements: ClaimRequirements, takesPrefix: Bool, clock: RegistryClock, logger: Logger) {
         self.requirements = requirements
         self.takesPrefix = takesPrefix
@@ -62,7 +62,7 @@ final class TokenAuthenticator: Authenticator {
         }
         if let known { return .namespace(known) }
         do throws(TokenFault) {
-            // Outside of the lock: other requests go on meanwhile.
+            // Verify the signature outside the lock, so that other requests are not blocked.
             let claims = try keys.claims(of: token, at: now, requiring: requirements)
             let namespace = Namespace(claims.namespace)
             state.withLock { state in

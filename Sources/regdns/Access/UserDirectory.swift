@@ -3,15 +3,15 @@ import Dispatch
 import Synchronization
 import Tokens
 
-/// The users of etcd's clients, their passwords, and the tokens that they have got for these.
+/// Verifies the passwords of etcd users and manages their session tokens.
 ///
-/// A password takes a tenth of a second to be checked: one after the other, on a thread of their own. More than
-/// `waitingMax` are refused. Good ones are remembered for some minutes, since clients of v2 send theirs with each
-/// request.
+/// Checking a password takes about 100 ms, so checks run one at a time on a dedicated queue. Once `waitingMax` checks
+/// are pending, further ones get `busy`. Correct passwords are cached for a few minutes, because etcd v2 clients send
+/// theirs with every request.
 final class UserDirectory: Sendable {
     enum Holder: Hashable, Sendable {
         case user(String)
-        /// Who has the operators' token.
+        /// A client that presented the operator token.
         case operators
     }
 
@@ -22,7 +22,7 @@ final class UserDirectory: Sendable {
 
     private struct State {
         var users: UserFile
-        /// Grows whenever users or the operators' token change: what was checked before counts no more.
+        /// Incremented when the users or the operator token change, which invalidates checks that are in progress.
         var generation = 0
         var passwords = TokenMemory<Holder>(bound: 16_384)
         var sessions = TokenMemory<Holder>()
@@ -30,22 +30,22 @@ final class UserDirectory: Sendable {
         var refused = 0
     }
 
-    /// As etcd's: a token ends when nobody has used it for so long.
+    /// How long an unused session token stays valid, as in etcd. Also how long a correct password is cached.
     private static let sessionSeconds = 300.0
-    /// Tokens begin so: one that has ended is not taken for one of another kind.
+    /// The prefix of session tokens. It keeps an expired one from being mistaken for another kind of token.
     private static let mark = "session."
 
     private let state: Mutex<State>
     private let queue = DispatchQueue(label: "passwords")
-    /// Goes into the hashes of passwords in memory.
+    /// A random secret that is mixed into the hashes of cached passwords.
     private let pepper = Base64URL.encode([UInt8].random(count: 32))
     private let operatorToken: OperatorToken?
     private let waitingMax: Int
     private let now: @Sendable () -> Double
 
     /// - Parameters:
-    ///   - waitingMax: passwords that are being checked or wait for it.
-    ///   - now: seconds since 1970.
+    ///   - waitingMax: The maximum number of password checks that may be running or queued.
+    ///   - now: Returns the Unix time in seconds.
     init(
         _ users: UserFile, operatorToken: OperatorToken?, waitingMax: Int = 64, now: @escaping @Sendable () -> Double
     ) {
@@ -55,9 +55,9 @@ final class UserDirectory: Sendable {
         self.now = now
     }
 
-    /// Has all show their passwords again.
+    /// Invalidates all cached passwords and sessions, so that every user must authenticate again.
     ///
-    /// - Parameter users: as they are now; nil: as before.
+    /// - Parameter users: The new users, or nil to keep the current ones.
     func use(_ users: UserFile?) {
         state.withLock { state in
             state.users = users ?? state.users
@@ -95,34 +95,35 @@ final class UserDirectory: Sendable {
             }
             return true
         }
-        // The users have changed meanwhile: those of now decide.
+        // If the users changed during the check, repeat it against the new ones.
         return isCurrent ? verdict : await check(name, password)
     }
 
     private func verdict(_ user: UserFile.User?, _ name: String, _ password: String) async -> Verdict {
-        // Operators need no line: etcd's own tools can name them so, and send no other tokens.
+        // `root` with the operator token as its password needs no entry in the user file. This is the only way for
+        // etcd's own tools to send that token.
         if user == nil, name == "root", operatorToken?.isSame(password) ?? false { return .known(.operators) }
         return await withCheckedContinuation { continuation in
             queue.async {
                 do throws(CryptographyError) {
-                    // Nobody's is checked as well: how long it takes does not tell who exists.
+                    // Check a dummy hash for unknown users, so that timing does not reveal which users exist.
                     let isGood = try (user?.password ?? Self.nobodys)?.isOf(password) ?? false
                     continuation.resume(returning: isGood && user != nil ? .known(.user(name)) : .refused)
                 } catch {
-                    // For want of memory.
+                    // scrypt ran out of memory.
                     continuation.resume(returning: .busy)
                 }
             }
         }
     }
 
-    /// No password has it.
+    /// A dummy hash that matches no password.
     private static let nobodys = PasswordHash(
         "$scrypt$ln=15,r=8,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA")
 
     // MARK: Sessions
 
-    /// A token for somebody whose password was good.
+    /// Returns a new session token for a client whose password has been verified.
     func openSession(_ holder: Holder) -> String {
         let token = Self.mark + Base64URL.encode([UInt8].random(count: 32))
         let end = now() + Self.sessionSeconds
@@ -130,7 +131,7 @@ final class UserDirectory: Sendable {
         return token
     }
 
-    /// Whose token it is; nil when it is none of ours.
+    /// Looks up a session token and extends its lifetime. Returns nil if `token` is not a session token.
     func holder(ofSession token: String) -> Verdict? {
         guard token.hasPrefix(Self.mark) else { return nil }
         let (hash, now) = (TokenHash(token), now())

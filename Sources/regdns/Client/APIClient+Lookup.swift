@@ -3,7 +3,7 @@ import JSON
 import NIOHTTP1
 
 extension APIClient {
-    /// What the DNS of the server answers, and why.
+    /// Returns the server's DNS response to `question`, with an explanation of how it was built.
     func lookup(_ question: Question) async throws(UserError) -> JSONValue {
         let name = PercentEncoding.part(question.name.description)
         return try document(await http.send(.GET, "/api/v1/lookup?name=\(name)&type=\(question.type.name)"))

@@ -3,7 +3,7 @@ import JSON
 import NIOHTTP1
 import RegistryClient
 
-/// An instance as the admin API shows it.
+/// An instance as returned by the HTTP API.
 struct InstanceRecord: Sendable {
     let id: String
     let service: String
@@ -11,16 +11,16 @@ struct InstanceRecord: Sendable {
     let endpoint: String
     let status: String
     let tags: [String]
-    /// Seconds the registration lives without renewal; nil when it stays.
+    /// How many seconds the instance lives without a heartbeat, or nil if it is permanent.
     let leaseSeconds: Int64?
-    /// Seconds an answer may be cached; nil when the server's default counts.
+    /// How many seconds a DNS response may be cached, or nil to use the server's default.
     let answerTTL: Int64?
     let lastHeartbeat: String
-    /// Why the DNS is silent about it; nil when it answers or the server did not say.
+    /// Why the instance is omitted from DNS responses. Nil if it resolves or the server gave no reason.
     let silence: String?
-    /// The names at which the DNS answers with it.
+    /// The DNS names that resolve to the instance.
     let names: [String]
-    /// The document it was read from.
+    /// The JSON object that the record was parsed from.
     let json: JSONValue
 
     init?(_ json: JSONValue) {
@@ -44,11 +44,11 @@ struct InstanceRecord: Sendable {
     }
 }
 
-/// The API of a server as the verbs use it: the client library's, with failures that say what to do.
+/// The HTTP API client used by the subcommands. It wraps `RegdnsClient` and converts its errors to `UserError`.
 struct APIClient: Sendable {
     let http: ServerPool
 
-    /// Calls the library.
+    /// Runs `call` with the underlying `RegdnsClient` and converts its error to a `UserError`.
     func ask<Result>(
         _ call: (RegdnsClient) async throws(RegdnsError) -> Result
     ) async throws(UserError) -> Result {
@@ -59,7 +59,7 @@ struct APIClient: Sendable {
         }
     }
 
-    /// Instances by filter. Every status is listed.
+    /// Returns the instances that match the filters. Without `status`, instances of every status are included.
     func instances(
         service: String? = nil, tags: [String] = [], status: String? = nil
     ) async throws(UserError) -> [InstanceRecord] {
@@ -69,7 +69,7 @@ struct APIClient: Sendable {
         }
     }
 
-    /// Registers; returns the id and the lease that the server gave, in seconds.
+    /// Registers an instance and returns its ID and the lease that the server granted.
     func register(_ body: JSONValue) async throws(UserError) -> (id: String, leaseSeconds: Int64?) {
         let reply = try await http.send(.POST, "/api/v1/instances", json: body.serialized())
         let json = try document(reply)
@@ -77,15 +77,15 @@ struct APIClient: Sendable {
         return (id, json.member("ttl")?.int64Value)
     }
 
-    /// Deregisters; false when there was nothing.
+    /// Deregisters an instance. Returns false if it was not registered.
     func deregister(_ id: String) async throws(UserError) -> Bool {
         try await ask { client throws(RegdnsError) in try await client.deregister(id) }
     }
 
-    /// The server's own account of itself.
+    /// Returns the server's status document.
     func status() async throws(UserError) -> JSONValue { try document(await http.send(.GET, "/api/v1/status")) }
 
-    /// The members of its cluster.
+    /// Returns the members of the server's cluster.
     func members() async throws(UserError) -> [JSONValue] {
         let reply = try await http.send(.GET, "/api/v1/cluster/members")
         guard let members = try document(reply).member("members")?.arrayValue else {
@@ -94,15 +94,17 @@ struct APIClient: Sendable {
         return members
     }
 
-    /// The keys of its gossip, by fingerprint.
+    /// Returns the server's gossip keys, identified by fingerprint.
     func clusterKeys() async throws(UserError) -> JSONValue {
         try document(await http.send(.GET, "/api/v1/cluster/keys"))
     }
 
+    /// Performs one step of a gossip key rotation on the server.
+    ///
     /// - Parameters:
     ///   - step: `install`, `use` or `remove`.
-    ///   - key: in base64.
-    /// - Returns: the keys as they are then.
+    ///   - key: The key in base64.
+    /// - Returns: The server's keys after the change.
     func changeClusterKeys(_ step: String, key: String) async throws(UserError) -> JSONValue {
         let body = JSONValue.object([("key", .string(key))])
         return try document(await http.send(.POST, "/api/v1/cluster/keys/\(step)", json: body.serialized()))
@@ -110,17 +112,17 @@ struct APIClient: Sendable {
 
     // MARK: Definitions
 
-    /// Puts a JSON object in place of the definition there is; true when there was none.
+    /// Creates or replaces the definition of a service. Returns true if it was created.
     func define(_ service: String, _ text: [UInt8]) async throws(UserError) -> Bool {
         try await ask { client throws(RegdnsError) in try await client.define(service, text: text) }
     }
 
-    /// The definition as its author wrote it; nil when there is none.
+    /// Returns the original text of a service's definition, or nil if there is none.
     func definition(of service: String) async throws(UserError) -> [UInt8]? {
         try await ask { client throws(RegdnsError) in try await client.definitionText(of: service) }
     }
 
-    /// Deletes a definition; false when there was none.
+    /// Deletes a definition. Returns false if there was none.
     func undefine(_ service: String) async throws(UserError) -> Bool {
         try await ask { client throws(RegdnsError) in try await client.undefine(service) }
     }
@@ -132,9 +134,9 @@ struct APIClient: Sendable {
         }
     }
 
-    // MARK: Replies
+    // MARK: Responses
 
-    /// The JSON of a reply that says that what was asked for is done.
+    /// Returns the JSON body of a successful response, and throws for any other response.
     func document(_ reply: HTTPReply) throws(UserError) -> JSONValue {
         do throws(RegdnsError) {
             return try http.client.servers.current.document(reply)
@@ -143,7 +145,7 @@ struct APIClient: Sendable {
         }
     }
 
-    /// The reply, if it says that what was asked for is done.
+    /// Returns `reply` if its status indicates success, and throws otherwise.
     func accepted(_ reply: HTTPReply) throws(UserError) -> HTTPReply {
         do throws(RegdnsError) {
             return try http.client.servers.current.accepted(reply)

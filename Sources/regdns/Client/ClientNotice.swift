@@ -2,7 +2,7 @@ import RegistryClient
 import TLS
 
 extension UserError {
-    /// Why servers could not be had or refuse, and what to do.
+    /// Converts a client library error and adds advice on how to fix it.
     init(_ error: RegdnsError) {
         let isAnswer = error.status != nil
         let remedy = error.tlsCause.map(Self.remedy(for:)) ?? Self.remedy(status: error.status, servers: error.servers)
@@ -41,7 +41,7 @@ extension UserError {
     }
 }
 
-/// What the client does by itself, told on standard error.
+/// Reports the client library's automatic actions, such as failover and re-registration, on standard error.
 enum ClientNotice {
     static func tell(_ notice: RegdnsNotice) {
         if let line = line(notice) { StandardStreams.complain(line) }

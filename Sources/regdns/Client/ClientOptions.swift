@@ -49,7 +49,7 @@ struct ClientOptions: ParsableArguments {
 
     var format: OutputFormat { output ?? .forThisTerminal }
 
-    /// The API of the servers named by flags or environment.
+    /// Returns a client for the servers selected by the flags or the environment.
     func api() throws(UserError) -> APIClient {
         let environment = ProcessFacts.environment
         let variable = environment[ClientVariables.server].flatMap { $0.isEmpty ? nil : $0 }
@@ -64,7 +64,7 @@ struct ClientOptions: ParsableArguments {
                 remedy: "use a non-empty name without control characters or surrounding spaces")
         }
         let token = try bearerToken()
-        // With --auth trusted the namespace is the token, as in Amalgam8; the namespace default needs none.
+        // With `--auth trusted` the token is the namespace name, as in Amalgam8. The default namespace needs no token.
         let bearer = token ?? (namespace == "default" ? nil : namespace)
         if token == nil, let bearer, !ServerLink.isToken(bearer) {
             throw UserError(
@@ -108,7 +108,7 @@ struct ClientOptions: ParsableArguments {
 }
 
 extension CertificateFiles {
-    /// The files that a client's flags name, or else its variables.
+    /// Returns the TLS files named by the client flags, falling back to the environment variables.
     static func ofClient(
         authorities: String? = nil, certificate: String? = nil, key: String? = nil
     ) throws(UserError) -> CertificateFiles {
@@ -117,7 +117,7 @@ extension CertificateFiles {
             return ProcessFacts.environment[variable].flatMap { $0.isEmpty ? nil : File(place: variable, path: $0) }
         }
         let certificate = file("--cert", certificate, ClientVariables.certificate)
-        // As with curl, one file may hold both.
+        // As with curl, one file may hold both the certificate and the key.
         let both = certificate.map { File(place: "\($0.place) (without --key)", path: $0.path) }
         return try CertificateFiles(
             authorities: file("--cacert", authorities, ClientVariables.authorities), certificate: certificate,
@@ -126,14 +126,16 @@ extension CertificateFiles {
 }
 
 extension APIClient {
+    /// Creates a client that fails over between `servers`.
+    ///
     /// - Parameters:
-    ///   - token: nil for none.
-    ///   - certificates: for servers with `https`.
+    ///   - token: The bearer token, or nil to send none.
+    ///   - certificates: The TLS files used for `https` servers.
     init(servers: [ServerURL], token: String?, certificates: CertificateFiles) throws(UserError) {
         if let token, !ServerLink.isToken(token) {
             throw UserError(what: "--token", why: "is not a valid token", remedy: "use a single line of ASCII text")
         }
-        // Read only where they are needed: the system's authorities are many.
+        // Load the certificates only if needed, because the system's CA bundle is large.
         let tls = servers.contains { $0.origin.isSecure } ? try certificates.clientTLS() : nil
         let clients = servers.map { ServerClient(server: $0, token: token, tls: tls) }
         guard let first = clients.first else {

@@ -4,20 +4,22 @@ import Memberlist
 import RegistryStore
 import Replication
 
-/// A new gossip key for a whole cluster, in three steps, each done at all members before the next. What is done already
-/// is left as it is, so that a rotation that was stopped is gone on with by another one.
+/// Replaces the gossip key of a whole cluster.
+///
+/// The rotation has three steps, and each completes on all members before the next starts. Completed steps are skipped,
+/// so running an interrupted rotation again resumes it.
 struct KeyRotation: Sendable {
-    /// The routes below `cluster/keys/`, in order.
+    /// The steps in order. Each raw value is a route under `cluster/keys/`.
     enum Step: String, CaseIterable {
         case install
         case use
         case remove
     }
 
-    /// How it ended.
+    /// The result of a completed rotation.
     struct End: Sendable {
         let members: [String]
-        /// What a restart of some member would forget, and what to do.
+        /// Warnings from members that would lose the change on restart, with advice.
         let warnings: [String]
     }
 
@@ -26,25 +28,29 @@ struct KeyRotation: Sendable {
         let api: APIClient
     }
 
-    /// How long a server may take for an answer.
+    /// The timeout for each request.
     private static let answerTime: Duration = .seconds(10)
     private static let pause: Duration = .milliseconds(250)
-    /// How long after its start a member may take to tell the others where its server is.
+    /// How long to wait for a newly started member to advertise its HTTP port.
     private static let tellingTime: Duration = .seconds(5)
 
     let new: GossipKey
     let old: [GossipKey]
     private let entry: APIClient
     private let tell: @Sendable (String) -> Void
-    /// Gets what is about to be done, member by member.
+    /// Called with a progress message before each step on each member.
     var watch: @Sendable (String) -> Void = { _ in }
-    /// How long a member may refuse a step: they hear of each other's keys by gossip, within seconds.
+    /// How long to retry a step that a member refuses. Members learn each other's keys by gossip, which takes a few
+    /// seconds.
     var patience: Duration = .seconds(20)
 
+    /// Creates a rotation.
+    ///
     /// - Parameters:
-    ///   - new: of the new key's file.
-    ///   - entry: servers of the cluster; each is called there, and one of them is asked for the members.
-    ///   - tell: gets a line for each step that is done.
+    ///   - new: The keys in the new key file. There must be exactly one.
+    ///   - entry: The servers from `--server`. Members among them are contacted at these URLs, and the first that
+    ///     responds supplies the member list.
+    ///   - tell: Called with a message after each completed step.
     init(
         new: [GossipKey], old: [GossipKey], entry: APIClient, tell: @escaping @Sendable (String) -> Void
     ) throws(UserError) {
@@ -94,9 +100,9 @@ struct KeyRotation: Sendable {
 
     // MARK: One member
 
-    /// Takes the step unless it is taken.
+    /// Performs `step` on `node` unless it is already done.
     ///
-    /// - Returns: the member's keys, in which it is.
+    /// - Returns: The member's keys after the step.
     private func take(_ step: Step, at node: Node) async throws(UserError) -> JSONValue {
         let deadline = ContinuousClock.now + patience
         var refusal = UserError(
@@ -115,7 +121,7 @@ struct KeyRotation: Sendable {
         return keys
     }
 
-    /// The key that the step has still to be taken with; nil when it is done.
+    /// Returns the next key that `step` must be applied to, or nil if the step is complete.
     private func open(_ step: Step, in keys: [String]) -> GossipKey? {
         switch step {
         case .install: keys.contains(new.fingerprint) ? nil : new
@@ -124,7 +130,7 @@ struct KeyRotation: Sendable {
         }
     }
 
-    /// Whether the member's keys are such that the new one can take their place.
+    /// Throws unless the member's keys can be replaced with the new key.
     private func check(_ keys: JSONValue) throws(UserError) {
         let rows = keys.member("keys")?.arrayValue ?? []
         guard !rows.isEmpty else {
@@ -145,14 +151,14 @@ struct KeyRotation: Sendable {
         }
     }
 
-    /// The one that encrypts first.
+    /// Returns the fingerprints of the keys, starting with the key used for encryption.
     private static func fingerprints(_ keys: JSONValue) -> [String] {
         keys.member("keys")?.arrayValue?.compactMap { $0.member("fingerprint")?.stringValue } ?? []
     }
 
     // MARK: All members
 
-    /// All that are there, each with the way to its server.
+    /// Returns every member that has not left, with a client for its HTTP API.
     private func nodes() async throws(UserError) -> [Node] {
         let deadline = ContinuousClock.now + Self.tellingTime
         while true {
@@ -169,7 +175,7 @@ struct KeyRotation: Sendable {
         }
     }
 
-    /// All that are there now; without a way to its server who has told the others of none.
+    /// Returns the current members. `api` is nil for a member that has not advertised an HTTP port.
     private func members() async throws(UserError) -> [(name: String, api: APIClient?)] {
         var members: [JSONValue] = []
         var named: [String: APIClient] = [:]
@@ -195,7 +201,7 @@ struct KeyRotation: Sendable {
         return found
     }
 
-    /// The server of a member that `--server` does not name; nil if the member tells of none.
+    /// Returns a client for a member that is not listed in `--server`, or nil if it advertises no HTTP port.
     private func server(of member: JSONValue, _ name: String) throws(UserError) -> APIClient? {
         guard member.member("state")?.stringValue != "dead" else {
             throw UserError(
@@ -212,7 +218,7 @@ struct KeyRotation: Sendable {
             let port = member.member("metadata")?.member("a")?.stringValue.flatMap({ UInt16($0) }),
             let address = GossipAddress(ip: gossip.ip, port: port)
         else { return nil }
-        // Nodes of one cluster speak alike; the address is all that they tell each other.
+        // Members advertise only their address, so assume that all of them use the same scheme.
         let scheme = entry.http.server.origin.isSecure ? "https" : "http"
         let known = entry.http.current
         return api(ServerClient(server: try ServerURL("\(scheme)://\(address)"), token: known.token, tls: known.tls))
@@ -224,7 +230,7 @@ struct KeyRotation: Sendable {
         return APIClient(http: ServerPool(client))
     }
 
-    // MARK: Words
+    // MARK: Messages
 
     private static let reachable =
         "make its --http port reachable from this machine, or add its URL to --server, then run the same command again"
@@ -241,7 +247,7 @@ struct KeyRotation: Sendable {
         }
     }
 
-    /// What is done and what is not, when a member stops it.
+    /// Adds to `error` which members have completed `step` and which have not.
     private func stopped(_ error: UserError, _ step: Step, _ nodes: [Node], at place: Int) -> UserError {
         let before =
             switch step {

@@ -1,11 +1,11 @@
 import DNSClient
 import DNSWire
 
-/// What `regdns lookup` asks, with failures that say what to do.
+/// Sends the DNS query of `regdns lookup` and converts failures to `UserError`.
 struct Lookup: Sendable {
     let server: SocketEndpoint
 
-    /// The whole answer to a question.
+    /// Sends a query and returns the complete response.
     func ask(_ question: Question) async throws(UserError) -> NameServer.Reply {
         guard let address = server.socketAddress else { throw failure("is not a usable address") }
         do {
@@ -22,9 +22,9 @@ struct Lookup: Sendable {
     }
 }
 
-/// Names of the reverse tree (RFC 1035 section 3.5, RFC 3596 section 2.5).
+/// Builds reverse DNS names (RFC 1035 section 3.5, RFC 3596 section 2.5).
 enum ReverseName {
-    /// The name that holds the PTR records of an address; nil when the text is no address.
+    /// Returns the name that holds the PTR records of an address, or nil if `text` is not an IP address.
     static func of(_ text: String) -> String? {
         if let address = IPAddressText.ipv4(text.utf8) {
             let octets = (0..<4).map { String((address >> (8 * UInt32($0))) & 0xFF) }

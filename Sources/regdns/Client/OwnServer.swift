@@ -2,16 +2,16 @@ import ArgumentParser
 import FoundationEssentials
 import TextFiles
 
-/// The server that a container runs as its first process: where its HTTP port is, whatever its settings are.
+/// Locates the HTTP listener of the regdns server that runs as PID 1 of a container.
 enum OwnServer: Equatable {
-    /// What a process that is regdns does.
+    /// The process is a regdns server with this base URL.
     case at(url: String)
-    /// It is another program, such as Registrator, which nobody asks anything.
+    /// The process is regdns in a mode without an HTTP API, such as its Registrator replacement.
     case none
 
     private static let octetsMax = 1 << 20
 
-    /// Nil when the first process that is seen here is not regdns.
+    /// Inspects the command line of PID 1. Returns nil if that process is not regdns.
     static func find() throws(UserError) -> Self? {
         guard let text = try? TextFile.read("/proc/1/cmdline", maxBytes: octetsMax) else { return nil }
         let words = text.split(separator: 0, omittingEmptySubsequences: false).map {
@@ -20,10 +20,10 @@ enum OwnServer: Equatable {
         return try read(Array(words.dropLast()))
     }
 
-    /// - Parameter line: of a process in the same environment.
+    /// Interprets the command line of a process that has the same environment as this one.
     static func read(_ line: [String]) throws(UserError) -> Self? {
         var line = line
-        // `docker run --init` puts a program in front that hands signals on.
+        // `docker run --init` prepends an init program that forwards signals.
         if let end = line.firstIndex(of: "--"), line.first?.hasSuffix("init") == true { line.removeFirst(end + 1) }
         guard let program = line.first?.split(separator: "/").last else { return nil }
         var own = Array(line.dropFirst())

@@ -1,16 +1,17 @@
 import DNSWire
 
-/// Why a text is no question.
+/// The error thrown when a name and type do not form a valid DNS question.
 struct QuestionFault: Error, Sendable {
-    /// `name` or `type`.
+    /// The invalid field: `name` or `type`.
     let field: String
     let why: String
     let remedy: String
 }
 
 extension Question {
-    /// A question as users write it: an address as the name stands for its reverse name. Without a type it is A, for
-    /// addresses PTR.
+    /// Parses a question from user input.
+    ///
+    /// An IP address is converted to its reverse name. The default type is PTR for an address and A otherwise.
     init(_ name: String, type: String?) throws(QuestionFault) {
         let reverse = ReverseName.of(name)
         let typeName = type ?? (reverse == nil ? "A" : "PTR")

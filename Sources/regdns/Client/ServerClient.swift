@@ -3,14 +3,14 @@ import NIOHTTP1
 import RegistryClient
 import TLS
 
-/// One server as the verbs ask it: a connection for each request, and failures that say what to do.
+/// A client for one server. It opens a connection for each request and converts failures to `UserError`.
 struct ServerClient: Sendable {
     let server: ServerURL
-    /// Bearer token; nil sends none.
+    /// The bearer token, or nil to send none.
     let token: String?
-    /// For a server with `https`.
+    /// The TLS configuration for an `https` server.
     var tls: ClientTLS?
-    /// From connecting to the last octet of the reply.
+    /// The timeout for a whole request, from connecting to the last byte of the response.
     var deadline: Duration = .seconds(30)
 
     /// The namespace that requests select with a header. Nil uses the token's own namespace.
@@ -18,7 +18,9 @@ struct ServerClient: Sendable {
 
     var link: ServerLink { link(connections: 0) }
 
-    /// - Parameter connections: those that are kept for further requests.
+    /// Returns the client library's link to this server.
+    ///
+    /// - Parameter connections: The number of connections to pool for reuse.
     func link(connections: Int) -> ServerLink {
         var link = ServerLink(
             server.address, token: token, tls: tls, deadline: deadline, connections: connections,
@@ -27,7 +29,7 @@ struct ServerClient: Sendable {
         return link
     }
 
-    /// Sends a request and reads the whole reply.
+    /// Sends a request and reads the whole response.
     func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError) -> HTTPReply {
         do throws(RegdnsError) {
             return try await link.send(method, path, json: body)
@@ -37,13 +39,13 @@ struct ServerClient: Sendable {
     }
 }
 
-/// The servers that a verb may ask, each of which serves the same registry.
+/// The servers that a subcommand can fail over between. All of them serve the same registry.
 struct ServerPool: Sendable {
     let clients: [ServerClient]
     let client: RegdnsClient
     private let first: ServerClient
 
-    /// - Parameter first: the one to be asked first.
+    /// Creates a pool that tries `first` before `others`.
     init(_ first: ServerClient, others: [ServerClient] = []) {
         self.first = first
         clients = [first] + others
@@ -52,15 +54,16 @@ struct ServerPool: Sendable {
         client = RegdnsClient(first.link, others: others.map(\.link), settings: settings)
     }
 
-    /// The one that is asked first: it has answered, or none has.
+    /// The server that is tried first: the last one to respond, or the initial one if none has.
     var current: ServerClient {
         let address = client.servers.current.address
         return clients.first { $0.server.address == address } ?? first
     }
     var server: ServerURL { current.server }
 
-    /// Sends a request to the first server that is able to answer it. What an earlier one may have done of it is done
-    /// again, so only requests that may be repeated are for here.
+    /// Sends a request, failing over until a server responds.
+    ///
+    /// A server that failed may already have applied the request, so use this only for idempotent requests.
     func send(_ method: HTTPMethod, _ path: String, json body: [UInt8]? = nil) async throws(UserError) -> HTTPReply {
         do throws(RegdnsError) {
             return try await client.servers.send(method, path, json: body).reply

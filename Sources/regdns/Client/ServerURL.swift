@@ -1,13 +1,13 @@
 import HTTPClient
 import RegistryClient
 
-/// The base URL of a server's HTTP listener, as `--server` names it.
+/// The base URL of a server's HTTP listener, as given in `--server`.
 struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     let address: ServerAddress
 
     static let defaultText = ServerAddress.usual
 
-    /// Reads `http://HOST[:PORT][/PATH]`, or the same with `https`; without a scheme `http` is meant.
+    /// Parses `http://HOST[:PORT][/PATH]` or its `https` equivalent. The default scheme is `http`.
     init(_ text: String) throws(UserError) {
         do throws(RegdnsError) {
             address = try ServerAddress(text)
@@ -22,8 +22,8 @@ struct ServerURL: Hashable, Sendable, CustomStringConvertible {
     var description: String { address.description }
 }
 
-/// Parts of request targets.
+/// Percent-encoding for request targets.
 enum PercentEncoding {
-    /// The text as one part of a path or of a query: every byte but RFC 3986's unreserved ones is escaped.
+    /// Encodes a path segment or query value by escaping every byte that is not unreserved in RFC 3986.
     static func part(_ text: String) -> String { PathText.part(text) }
 }

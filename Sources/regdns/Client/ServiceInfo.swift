@@ -1,9 +1,9 @@
 import JSON
 import RegistryStore
 
-/// The definition of a service in the words of PhysarumSM's registry.
+/// A service definition in the format of PhysarumSM's registry.
 struct ServiceInfo: Hashable, Sendable, CustomStringConvertible {
-    /// The JSON that it prints: always the same members, in this order.
+    /// The JSON text, which always has the same fields in the same order.
     let description: String
 
     init(_ definition: JSONValue) {
@@ -26,8 +26,9 @@ struct ServiceInfo: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension JSONValue {
-    /// The same with the members of another object, which win; objects in both are joined in the same way. So what
-    /// only this one has stays.
+    /// Returns this object recursively merged with `other`.
+    ///
+    /// Fields of `other` take precedence, and fields that only this object has are preserved.
     func overlaid(with other: JSONValue) -> JSONValue {
         guard case .object(var members) = self, case .object(let others) = other else { return other }
         for (name, value) in others {

@@ -3,7 +3,7 @@ import Basics
 import JSON
 import RegistryClient
 
-/// `regdns add`: registers an instance, and with `--keep` holds it until it is told to stop.
+/// `regdns add`: registers an instance and, with `--keep`, sends heartbeats until it is interrupted.
 struct AddCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add", abstract: "Register an instance and print its ID.",
@@ -88,7 +88,7 @@ struct AddCommand: AsyncParsableCommand {
             leaseSeconds: made.lease?.components.seconds, namespace: client.namespace)
     }
 
-    /// What the command line asks to register.
+    /// Builds the instance to register from the command line.
     private func instance() throws(UserError) -> NewInstance {
         var instance = NewInstance(service, at: endpoint)
         if let type { instance.type = EndpointType(rawValue: type) }

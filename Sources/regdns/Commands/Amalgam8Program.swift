@@ -1,11 +1,11 @@
-/// `a8registry` as users of Amalgam8's registry type it: `regdns serve`, with that program's flags.
+/// Emulates the command line of `a8registry`, Amalgam8's registry, by running `regdns serve`.
 ///
-/// Each of its flags has a variable that this server reads as well. So a flag is nothing but a variable that wins over
-/// that of the environment.
+/// Each flag has an `A8_*` environment variable that regdns also reads, so a flag is implemented by overriding its
+/// variable.
 enum Amalgam8Program {
     static let name = "a8registry"
 
-    /// What it does without flags: all addresses of the machine, where a container's users look for it.
+    /// The defaults. Like the original, the server listens on all addresses, which container users rely on.
     private static let always = ["A8_API_PORT": "8080"]
 
     private typealias Flag = GoFlags.Flag
@@ -35,21 +35,21 @@ enum Amalgam8Program {
         Flag(name: "fs_catalog", meaning: "--catalog-files"),
     ]
 
-    /// Whether a word is a flag that only this program has: no other has names with `_`.
+    /// Returns whether `word` is a flag unique to this program. No other emulated program has `_` in flag names.
     static func hasOwnFlag(_ word: String) -> Bool {
         GoFlags.isOne(of: flags.filter { $0.name.contains("_") }, word)
     }
 
-    /// What a command line asks for.
+    /// The action that a command line requests.
     enum Wish: Hashable {
-        /// `regdns serve` with these variables.
+        /// Run `regdns serve` with these environment variables.
         case serve([String: String])
         case help, version
     }
 
     private static let version = ["version", "v"].map { Flag(name: $0, meaning: "", isSwitch: true) }
 
-    /// Reads its flags.
+    /// Parses the command line.
     static func read(_ arguments: some Collection<String>) throws(UserError) -> Wish {
         let line = try GoFlags(arguments, of: name, flags: flags + version)
         if line.asksForHelp { return .help }
@@ -67,8 +67,8 @@ enum Amalgam8Program {
         return .serve(variables)
     }
 
-    /// What a process does that was called by the program's name: the arguments of `regdns` that come to the same. Its
-    /// variables stand in `ProcessFacts` from then on.
+    /// Translates an `a8registry` command line to `regdns` arguments, and adds the variables for its flags to
+    /// `ProcessFacts`.
     static func arguments(_ given: some Collection<String>) throws(UserError) -> [String] {
         switch try read(given) {
         case .help:

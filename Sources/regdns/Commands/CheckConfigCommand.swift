@@ -1,7 +1,7 @@
 import ArgumentParser
 import FoundationEssentials
 
-/// `regdns check-config`: reads everything as `serve` would, and says what would be used and from where.
+/// `regdns check-config`: loads the configuration as `serve` would and prints each setting's value and origin.
 struct CheckConfigCommand: AsyncParsableCommand {
     static let examples = (
         check: "regdns check-config --config /etc/regdns/regdns.yaml",
@@ -66,7 +66,10 @@ struct CheckConfigCommand: AsyncParsableCommand {
         return warnings
     }
 
-    /// Not an error, because the service may run as another user, and systemd creates its log directory at startup.
+    /// Returns a warning if the output file at `path` is not writable.
+    ///
+    /// This is not an error, because the service may run as another user, and systemd creates its log directory at
+    /// startup.
     private static func outputWarnings(_ path: String, _ place: String) -> [String] {
         let files = FileManager.default
         let directory = URL(filePath: path).deletingLastPathComponent().path(percentEncoded: false)

@@ -9,9 +9,9 @@ enum CommandHelp {
         return description.isEmpty ? list : description + "\n\n" + list
     }
 
-    /// The help of a replaced program, which ArgumentParser does not format.
+    /// Builds the help text of an emulated program, which ArgumentParser does not format.
     ///
-    /// - Parameter sections: paragraphs from `wrap` and tables from `GoFlags.help`.
+    /// - Parameter sections: Paragraphs from `wrap` and tables from `GoFlags.help`.
     static func page(_ sections: String..., example: String) -> String {
         (sections.filter { !$0.isEmpty } + ["Example:\n  " + example]).joined(separator: "\n\n")
     }

@@ -5,7 +5,7 @@ import JSON
 import RegistryStore
 import TextFiles
 
-/// `regdns define`: says what a service is.
+/// `regdns define`: stores the definition of a service.
 struct DefineCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "define", abstract: "Store the definition of a service.",
@@ -63,13 +63,13 @@ struct DefineCommand: AsyncParsableCommand {
                 what: "--build", why: "the image name is missing",
                 remedy: "use 'regdns define SERVICE --build CONFIG IMAGE'")
         }
-        // A server that is not there is noticed before the image is built.
+        // Detect an unreachable server before spending time on the build.
         _ = try await api.definition(of: service)
         return try await ServiceImage.definition(of: service, building: config, as: image).serialized()
     }
 }
 
-/// `regdns describe`: the definition of a service.
+/// `regdns describe`: shows the definition of a service.
 struct DescribeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "describe", abstract: "Show the definition of a service.",
@@ -104,7 +104,7 @@ struct DescribeCommand: AsyncParsableCommand {
     }
 }
 
-/// `regdns definitions`: what all services are.
+/// `regdns definitions`: lists all service definitions.
 struct DefinitionsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "definitions", abstract: "List all service definitions.",
@@ -159,18 +159,20 @@ extension UserError {
     }
 }
 
-/// Where `define` has the definition from.
+/// Where `regdns define` reads the definition from.
 enum DefinitionSource: Equatable {
     case text(String)
     case standardInput
     case file(String)
 
-    /// What a server takes.
+    /// The largest request body that a server accepts.
     private static let octetsMax = HTTPLimits().bodyBytes
 
+    /// Selects the source from the command line.
+    ///
     /// - Parameters:
-    ///   - argument: JSON text begins with a brace, which files seldom do.
-    ///   - file: of the flag.
+    ///   - argument: The positional argument. It is inline JSON if it starts with `{`, which file names rarely do.
+    ///   - file: The value of `--file`.
     init(argument: String?, file: String?) throws(UserError) {
         switch (argument, file) {
         case (nil, nil):

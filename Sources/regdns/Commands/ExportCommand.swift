@@ -2,7 +2,7 @@ import ArgumentParser
 import JSON
 import RegistryStore
 
-/// `regdns export`: all that a server holds, as JSON lines.
+/// `regdns export`: writes the entries of one namespace as JSON Lines.
 struct ExportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "export", abstract: "Write the entries of one namespace as JSON Lines.",
@@ -28,7 +28,7 @@ struct ExportCommand: AsyncParsableCommand {
         let api = try client.api()
         let progress = ProgressLine()
         defer { progress.clear() }
-        // The first server that answers is the one that is read.
+        // This request selects the first reachable server, and the whole export reads from that server.
         _ = try await api.definitions()
         let target = file.flatMap { $0 == "-" ? nil : $0 }
         var count = 0

@@ -1,23 +1,27 @@
-/// A command line as programs in Go read theirs: flags first, each with one dash or two, as `-name value` or
-/// `-name=value`; the first word that is none begins the rest.
+/// Parses a command line like Go's `flag` package.
+///
+/// Flags come first and take one or two dashes, as `-name value` or `-name=value`. The first argument that is not a
+/// flag starts `rest`.
 struct GoFlags {
     struct Flag: Sendable {
         let name: String
-        /// For the program's help.
+        /// The description shown in the program's help.
         let meaning: String
-        /// Whether it stands alone for `true`.
+        /// Whether the flag is a Boolean that needs no value.
         var isSwitch = false
-        /// Whether it may be repeated. Otherwise the last one counts.
+        /// Whether repeated values accumulate. Otherwise the last value wins.
         var isList = false
     }
 
-    /// The texts by flag, in the order of the line.
+    /// The values of each flag, in command-line order.
     private(set) var given: [String: [String]] = [:]
     let rest: [String]
-    /// Whether it asks for help, which Go's programs know by themselves. What follows is not read then.
+    /// Whether `-h` or `-help` was given, which Go programs accept implicitly. Parsing stops at that flag.
     private(set) var asksForHelp = false
 
-    /// - Parameter program: the program, or its verb, as errors name it.
+    /// Parses `arguments`.
+    ///
+    /// - Parameter program: The name of the program or subcommand, for error messages.
     init(_ arguments: some Collection<String>, of program: String, flags: [Flag]) throws(UserError) {
         var rest = Array(arguments)[...]
         while let argument = rest.first, argument.hasPrefix("-"), argument != "-" {
@@ -47,21 +51,21 @@ struct GoFlags {
         self.rest = Array(rest)
     }
 
-    /// The name of a flag without its dashes, and what stands behind `=`.
+    /// Splits a flag into its name, without dashes, and the value after `=`, if any.
     private static func parts(_ argument: String) -> [Substring] {
         argument.drop { $0 == "-" }.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     }
 
-    /// Whether a word is one of these flags.
+    /// Returns whether `word` is one of `flags`.
     static func isOne(of flags: [Flag], _ word: String) -> Bool {
         guard word.hasPrefix("-"), let name = parts(word).first else { return false }
         return flags.contains { $0.name == name }
     }
 
-    /// The text that counts; nil when the flag is not given.
+    /// Returns the last value of a flag, or nil if the flag was not given.
     func text(_ name: String) -> String? { given[name]?.last }
 
-    /// Whether a switch is on.
+    /// Returns the value of a Boolean flag, which is false if the flag was not given.
     func isOn(_ name: String) throws(UserError) -> Bool {
         guard let text = text(name) else { return false }
         guard let isOn = ValueForm<Bool>.boolean.read(text) else {
@@ -72,7 +76,7 @@ struct GoFlags {
         return isOn
     }
 
-    /// A line of help for each flag.
+    /// Returns the help text with one entry per flag.
     static func help(_ flags: [Flag], dashes: String = "-") -> String {
         flags.map { flag in
             let name = "  \(dashes)\(flag.name)"

@@ -5,7 +5,7 @@ import JSON
 import Persistence
 import RegistryStore
 
-/// `regdns import`: what `export` has written, into a server.
+/// `regdns import`: loads a file written by `regdns export` into a server.
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import", abstract: "Load a file written by 'regdns export' into one namespace.",
@@ -47,7 +47,7 @@ struct ImportCommand: AsyncParsableCommand {
 
         let progress = ProgressLine()
         defer { progress.clear() }
-        // The first server that answers is the one that is written to.
+        // This request selects the first reachable server, and the whole import writes to that server.
         _ = try await api.definitions()
         let server = KeptServer(api, connections: RegistryImport.requestsMax)
         var present: [Int: Int] = [:]
@@ -141,7 +141,7 @@ struct ImportCommand: AsyncParsableCommand {
         return .seconds(duration.components.seconds)
     }
 
-    // MARK: Telling
+    // MARK: Reporting
 
     private func interrupted(_ error: any Error) -> any Error {
         let again = "then run the same command again to resume"

@@ -1,8 +1,8 @@
 import UnixSignals
 
-/// Work that goes on until a signal ends it.
+/// Runs work that a signal can cancel.
 enum Interruption {
-    /// Runs the work; at a signal it is cancelled, and the call returns. Rethrows what ends the work before that.
+    /// Runs `work` until it finishes or one of `signals` cancels it. Errors thrown before a signal are rethrown.
     static func run(
         at signals: [UnixSignal] = [.sigint, .sigterm], _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
@@ -10,7 +10,7 @@ enum Interruption {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await work() }
             group.addTask { for await _ in signals { return } }
-            // What cancelled work says of its end is not asked for.
+            // Errors that `work` throws after cancellation are ignored.
             defer { group.cancelAll() }
             try await group.next()
         }

@@ -75,7 +75,7 @@ struct KeygenCommand: ParsableCommand {
                 what: "keygen user", why: "the name and the namespace must not be empty",
                 remedy: "use 'regdns keygen user NAME'")
         }
-        // Clients write a colon behind the name (RFC 7617).
+        // Basic authentication separates the name from the password with a colon (RFC 7617).
         guard !name.utf8.contains(UInt8(ascii: ":")) else {
             throw UserError(
                 what: "keygen user", why: "a user name cannot contain a colon", remedy: "choose another name")
@@ -99,12 +99,12 @@ struct KeygenCommand: ParsableCommand {
     }
 }
 
-/// Random octets as text.
+/// Generates random secrets as text.
 enum Secret {
     private static let octets = 32
 
     static func base64() -> String { Base64Text.encode([UInt8].random(count: octets)) }
 
-    /// Needs no escapes in a URL or a header.
+    /// Returns a secret that needs no escaping in a URL or a header.
     static func urlSafe() -> String { Base64URL.encode([UInt8].random(count: octets)) }
 }

@@ -4,7 +4,7 @@ import Memberlist
 import RegistryStore
 import Replication
 
-/// `regdns keys`: the gossip keys of a whole cluster.
+/// `regdns keys`: manages the gossip keys of a cluster.
 struct KeysCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keys", abstract: "Manage the gossip keys of a cluster.",
@@ -12,7 +12,7 @@ struct KeysCommand: AsyncParsableCommand {
             examples: "regdns keys rotate --old old.key --new new.key"),
         subcommands: [RotateKeys.self])
 
-    /// `regdns keys rotate`: a new key in place of the old one.
+    /// `regdns keys rotate`: replaces the gossip key on every node.
     struct RotateKeys: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "rotate", abstract: "Replace the gossip key on every node.",

@@ -3,7 +3,7 @@ import DNSClient
 import DNSWire
 import JSON
 
-/// `regdns lookup`: asks over DNS and prints as dig's short form does.
+/// `regdns lookup`: sends a DNS query and prints the answer like `dig +short`.
 struct LookupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "lookup", abstract: "Send a DNS query and print the answer.",
@@ -87,7 +87,7 @@ struct LookupCommand: AsyncParsableCommand {
         }
     }
 
-    /// No answer is exit status 1 with the reason.
+    /// Throws an error with exit status 1 and the reason, unless the response is NOERROR and has answer records.
     private func judge(_ rcode: String, hasAnswers: Bool, _ question: Question) throws(UserError) {
         guard !hasAnswers || rcode != RCODE.noError.name else { return }
         let why: String

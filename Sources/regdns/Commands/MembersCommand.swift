@@ -2,7 +2,7 @@ import ArgumentParser
 import JSON
 import RegistryStore
 
-/// `regdns members`: who is in the cluster of a server.
+/// `regdns members`: lists the members of a server's cluster.
 struct MembersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "members", abstract: "List the members of the cluster.",
@@ -25,7 +25,7 @@ struct MembersCommand: AsyncParsableCommand {
     }
 }
 
-/// How `members` prints.
+/// Formats the output of `regdns members`.
 enum MemberReport {
     static func table(_ members: [JSONValue]) -> TextTable {
         TextTable(
@@ -64,9 +64,9 @@ enum MemberReport {
     }
 }
 
-/// Numbers for people.
+/// Formats numbers for display.
 enum FigureText {
-    /// With two digits behind the point; nil for what is no such number.
+    /// Formats a number with two decimals. Returns nil if it is NaN or outside `0...1e9`.
     static func hundredths(_ number: Double) -> String? {
         guard (0...1e9).contains(number) else { return nil }
         let hundredths = Int(number * 100 + 0.5)

@@ -2,7 +2,7 @@ import ArgumentParser
 import JSON
 import RegistryStore
 
-/// `regdns get`: the instances of a service.
+/// `regdns get`: shows the instances of a service.
 struct GetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "get", abstract: "Show the instances of a service.",
@@ -38,7 +38,7 @@ struct GetCommand: AsyncParsableCommand {
         throw try await nothing(api)
     }
 
-    /// That there is nothing, and what was probably meant.
+    /// Returns the error for an empty result, with a suggestion such as a similar service name.
     private func nothing(_ api: APIClient) async throws(UserError) -> UserError {
         if !tags.isEmpty || status != nil {
             let all = try await api.instances(service: service)
@@ -58,7 +58,7 @@ struct GetCommand: AsyncParsableCommand {
     }
 }
 
-/// `regdns list`: all services, or all instances.
+/// `regdns list`: lists all services or all instances.
 struct ListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list", abstract: "List services with their tags and instance counts.",
@@ -89,7 +89,7 @@ struct ListCommand: AsyncParsableCommand {
     }
 }
 
-/// `regdns delete`: deregisters one instance, or all of a service.
+/// `regdns delete`: deregisters one instance or every instance of a service.
 struct DeleteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "delete", abstract: "Deregister one instance or a whole service.",
@@ -128,7 +128,7 @@ struct DeleteCommand: AsyncParsableCommand {
     }
 }
 
-/// `regdns status`: the server's account of itself.
+/// `regdns status`: shows a node's health, configuration and counts.
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status", abstract: "Show a node's health, configuration and counts.",

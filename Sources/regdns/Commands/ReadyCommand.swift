@@ -4,7 +4,7 @@ import HTTPClient
 import JSON
 import NIOHTTP1
 
-/// `regdns ready`: whether a server should get traffic. Container images have it as their health check.
+/// `regdns ready`: checks whether a server is ready for traffic. The container images use it as their health check.
 struct ReadyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ready", abstract: "Check whether a node is ready, or wait until it is.",
@@ -52,7 +52,7 @@ struct ReadyCommand: AsyncParsableCommand {
 }
 
 extension APIClient {
-    /// What a server says that is ready; an error with the reasons of one that is not.
+    /// Returns the readiness report of a ready server. Otherwise throws an error that lists why it is not ready.
     func readiness() async throws(UserError) -> JSONValue {
         let reply = try await http.send(.GET, "/readyz")
         let answer = try? JSONValue.parse(reply.body)

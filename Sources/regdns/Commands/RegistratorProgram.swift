@@ -5,8 +5,9 @@ import Logging
 import Publishing
 import RegistryStore
 
-/// `registrator` as its users type it: follows the containers of a Docker engine, and writes them to a registry, which
-/// may be a regdns or none. What a container registers is said by the source that `--catalog-docker` has as well.
+/// Emulates `registrator`: watches a Docker engine and registers its containers in regdns or another registry.
+///
+/// Containers are mapped to instances by the same source that `--catalog-docker` uses.
 struct RegistratorProgram {
     private static let name = ReplacedProgram.registrator.rawValue
 
@@ -31,14 +32,16 @@ struct RegistratorProgram {
 
     private static let version = Flag(name: "version", meaning: "", isSwitch: true)
 
-    /// Flags by the settings of `regdns serve` that say the same.
+    /// Maps Registrator's flags to the equivalent settings of `regdns serve`.
     private static let settings: [(flag: String, setting: SettingSpec)] = [
         ("ip", DockerSettings.address.spec), ("internal", DockerSettings.isInternal.spec),
         ("explicit", DockerSettings.isExplicit.spec), ("useIpFromLabel", DockerSettings.addressLabel.spec),
         ("tags", DockerSettings.tags.spec), ("deregister", DockerSettings.deregister.spec),
     ]
 
-    /// The same for settings that variables of Docker fill. The one whose name begins the others' stands last.
+    /// Maps the remaining settings to the Docker variable or flag that sets them, for error messages.
+    ///
+    /// The engine setting must be last, because its name is a prefix of the others.
     private static let places: [(setting: SettingSpec, place: String)] = [
         (DockerSettings.authority.spec, "DOCKER_CERT_PATH"), (DockerSettings.certificate.spec, "DOCKER_CERT_PATH"),
         (DockerSettings.key.spec, "DOCKER_CERT_PATH"), (DockerSettings.lease.spec, "-ttl"),
@@ -48,12 +51,12 @@ struct RegistratorProgram {
     let docker: DockerChoice
     let address: TargetAddress
     private(set) var rules = Publisher.Rules()
-    /// How often the registry is tried again at the start; nil: for ever.
+    /// How many times to retry the registry at startup, or nil for no limit.
     let attempts: Int?
     let interval: Duration
     private let environment: [String: String]
 
-    /// Whether a word is one of its flags.
+    /// Returns whether `word` is one of Registrator's flags.
     static func hasFlag(_ word: String) -> Bool { GoFlags.isOne(of: flags, word) }
 
     static func run(_ arguments: some Collection<String>) async throws(UserError) -> ExitStatus {
@@ -71,7 +74,7 @@ struct RegistratorProgram {
         try Self(GoFlags(arguments, of: name, flags: flags), environment: environment)
     }
 
-    // MARK: What was typed
+    // MARK: Command line
 
     private init(_ line: GoFlags, environment: [String: String]) throws(UserError) {
         self.environment = environment
@@ -116,13 +119,13 @@ struct RegistratorProgram {
         return number
     }
 
-    /// The engine and the rules, read by the settings of the server.
+    /// Builds the Docker source's configuration with the server's settings parser.
     private static func docker(
         _ line: GoFlags, ttl: Int, _ environment: [String: String]
     ) throws(UserError) -> DockerChoice {
         var given = engine(environment)
         for (flag, setting) in settings { given[setting.name] = line.text(flag).map { [$0] } }
-        // It also says how long what has failed stays.
+        // The lease also determines how long a failed container stays registered.
         if ttl > 0 { given[DockerSettings.lease.spec.name] = ["\(ttl)"] }
         do throws(UserError) {
             let own = environment.filter { $0.key.hasPrefix("REGDNS_CATALOG_DOCKER_") }
@@ -139,7 +142,7 @@ struct RegistratorProgram {
         }
     }
 
-    /// Where the engine listens, as `docker` and Registrator's image have it.
+    /// Returns the engine's address and TLS settings, following the conventions of `docker` and Registrator's image.
     private static func engine(_ environment: [String: String]) -> [String: [String]] {
         func variable(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }
         let inContainer = "/tmp/docker.sock"
@@ -154,7 +157,7 @@ struct RegistratorProgram {
         return given
     }
 
-    // MARK: Work
+    // MARK: Running
 
     private func run() async throws(UserError) {
         ProcessLimits.ignoreBrokenPipes()
@@ -162,13 +165,15 @@ struct RegistratorProgram {
         logs.bootstrap()
         let logger = logs.logger(Self.name)
         let target = try target()
-        // Who starts a container sees the line at once, and it would not change while this process runs.
+        // Fail instead of retrying: socket access will not change while the process runs, and the user sees the error
+        // immediately.
         if let path = docker.origin.socketPath, let refusal = EngineSocket(path).refusal { throw refusal }
         do {
             try await Interruption.run {
                 try await greet(target, logger)
                 logger.info("registering containers from \(docker.origin) in \(address.origin)")
-                // Consul runs checks itself; a regdns is told what they say.
+                // Consul runs health checks itself. For a regdns target, this process runs them and reports the
+                // results.
                 let checks =
                     target.knowsOutOfService ? ContainerChecks(hearsBeats: false, wasWell: { _ in false }) : nil
                 let source = DockerCatalog(docker, clock: .system, checks: checks)
@@ -193,7 +198,7 @@ struct RegistratorProgram {
             tls: address.origin.isSecure ? try files.clientTLS() : nil, token: token?.isEmpty == true ? nil : token)
     }
 
-    /// Waits until the registry answers.
+    /// Waits until the registry responds.
     private func greet(_ target: any RegistryTarget, _ logger: Logger) async throws {
         var failures = 0
         while !Task.isCancelled {
@@ -233,7 +238,7 @@ struct RegistratorProgram {
 }
 
 extension UserError {
-    /// The same in the words of a program whose flags and variables stand for settings.
+    /// Returns this error with the names of regdns settings replaced by the emulated program's flags and variables.
     fileprivate func naming(_ places: [(setting: SettingSpec, place: String)]) -> UserError {
         func own(_ text: String) -> String {
             places.reduce(text) { text, one in text.replacing("--\(one.setting.name)", with: one.place) }

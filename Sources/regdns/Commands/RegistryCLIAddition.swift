@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// `registry-cli add CONFIG IMAGE SERVICE`.
+/// Implements `registry-cli add CONFIG IMAGE SERVICE`.
 struct RegistryCLIAddition {
     static let flags = [
         GoFlags.Flag(name: "dir", meaning: "Directory with the files that CONFIG copies (default: .)"),
@@ -20,10 +20,10 @@ struct RegistryCLIAddition {
     private let contentID: String?
     private let isBuiltOnly: Bool
     private let isExisting: Bool
-    /// Flags that say nothing where there is no proxy.
+    /// The given flags that have no effect without a proxy.
     private let idle: [String]
 
-    /// - Parameter line: with three arguments.
+    /// - Parameter line: A command line with exactly three positional arguments.
     init(_ line: GoFlags) throws(UserError) {
         let proxy = line.text("custom-proxy").map { ServiceImage.Proxy(path: $0, command: line.text("proxy-cmd")) }
         image = ServiceImage(
@@ -36,17 +36,17 @@ struct RegistryCLIAddition {
     }
 
     func run(_ api: APIClient) async throws(UserError) {
-        // A server that is not there is noticed before the image is built.
+        // Detect an unreachable server before spending time on the build.
         let known = isBuiltOnly ? nil : try await RegistryCLIProgram.definition(of: image.service, api)
         guard let hashes = try await hashes() else { return }
         image.tell("\(image.service) : {ContentHash: \(hashes.content), DockerHash: \(hashes.docker)}")
         let definition = image.config.definition(hashes)
-        // What others say of the service stays.
+        // Merge into the existing definition to preserve fields that other tools wrote.
         _ = try await api.define(image.service, (known?.overlaid(with: definition) ?? definition).serialized())
         RegistryCLIProgram.respond("Added {\(image.service): \(ServiceInfo(definition))}")
     }
 
-    /// Nil when nothing is to be registered.
+    /// Builds or pulls the image and returns its hashes, or nil if `-no-add` was given.
     private func hashes() async throws(UserError) -> ServiceImage.Hashes? {
         if isExisting {
             let hashes: ServiceImage.Hashes

@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// `registry-cli` as users of PhysarumSM type it: what services are, kept by regdns's HTTP port.
+/// Emulates PhysarumSM's `registry-cli`, which manages service definitions, on top of the HTTP API.
 enum RegistryCLIProgram {
     static let name = ReplacedProgram.registryCLI.rawValue
 
@@ -106,7 +106,7 @@ enum RegistryCLIProgram {
         }
     }
 
-    /// Nil when the service has none.
+    /// Returns the parsed definition of a service, or nil if it has none.
     static func definition(of service: String, _ api: APIClient) async throws(UserError) -> JSONValue? {
         guard let text = try await api.definition(of: service) else { return nil }
         do throws(JSONError) {
@@ -118,14 +118,14 @@ enum RegistryCLIProgram {
         }
     }
 
-    /// Prints what the registry has answered, where the original's users look for it.
+    /// Prints `lines` on standard output under a `Response:` heading, as the original does.
     static func respond(_ lines: String...) { respond(lines) }
 
     private static func respond(_ lines: [String]) {
         StandardStreams.print((["Response:"] + lines).joined(separator: "\n"))
     }
 
-    /// The servers that the line or the environment names.
+    /// Returns the servers from `-bootstrap` or `P2P_BOOTSTRAPS`.
     private static func servers(_ line: GoFlags) throws(UserError) -> [ServerURL] {
         let (texts, place) = Multiaddress.bootstraps(line)
         guard !texts.isEmpty else {

@@ -7,8 +7,9 @@ import NIOPosix
 import Publishing
 import RegistryStore
 
-/// `registry` as users of RackHD's neighborhood-manager type it: finds devices by SSDP for a Consul. Where there is
-/// none, regdns is the Consul.
+/// Emulates `registry` from RackHD's neighborhood-manager, which registers devices discovered by SSDP in Consul.
+///
+/// If no Consul agent is running, regdns serves the Consul API itself.
 struct RegistryProgram {
     private static let name = ReplacedProgram.registry.rawValue
 
@@ -22,17 +23,18 @@ struct RegistryProgram {
     private static let (usualHost, usualPort) = ("127.0.0.1", 8_500)
     private static var usualPlace: String { "\(usualHost):\(usualPort)" }
 
-    /// What a command line asks for.
+    /// The parsed command line.
     struct Wish: Hashable {
-        /// Nil: the usual one, if it is there.
+        /// The Consul address, or nil to use the default address if something listens there.
         var address: HTTPOrigin?
         var datacenter = "dc1"
     }
 
-    /// Does it. Returns the arguments of `regdns` that come to the same where this process is to be the Consul; nil
-    /// when all is done.
+    /// Runs the program.
     ///
-    /// - Parameter program: by which path it was called.
+    /// - Parameter program: The path that the program was invoked by.
+    /// - Returns: The `regdns` arguments to run if this process must serve the Consul API itself, or nil if it has
+    ///   finished.
     static func run(_ arguments: some Collection<String>, as program: String) async throws(UserError) -> [String]? {
         let line = try GoFlags(arguments, of: name, flags: flags)
         guard !line.asksForHelp else {
@@ -85,9 +87,9 @@ struct RegistryProgram {
         return wish
     }
 
-    // MARK: Its file
+    // MARK: Finding registry.json
 
-    /// In the order in which the original looks.
+    /// Returns the directories to search for `registry.json`, in the same order as the original.
     static func folders(beside program: String, _ variables: [String: String]) -> [String] {
         let own = program.lastIndex(of: "/").map { program[..<$0].isEmpty ? "/" : String(program[..<$0]) } ?? "."
         func folder(_ variable: String, _ rest: String = "") -> [String] {
@@ -101,9 +103,9 @@ struct RegistryProgram {
             .first { FileManager.default.fileExists(atPath: $0) }
     }
 
-    // MARK: A Consul elsewhere
+    // MARK: External Consul
 
-    /// Whether somebody takes connections where a Consul usually does.
+    /// Returns whether the default Consul address accepts connections.
     private static func hasUsualConsul() async -> Bool {
         let connection = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(.seconds(2))
             .connect(host: usualHost, port: usualPort)

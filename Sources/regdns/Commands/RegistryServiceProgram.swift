@@ -1,9 +1,9 @@
 import Basics
 
-/// `registry-service` as users of PhysarumSM type it: `regdns serve`, with that program's flags.
+/// Emulates the command line of PhysarumSM's `registry-service` by running `regdns serve`.
 ///
-/// Its nodes found each other over libp2p, and each had an etcd of its own. Here they gossip, and the registry is the
-/// etcd.
+/// The original nodes discover each other over libp2p and each run their own etcd. regdns nodes use gossip instead and
+/// serve the etcd API themselves.
 enum RegistryServiceProgram {
     private static let name = ReplacedProgram.registryService.rawValue
 
@@ -24,25 +24,25 @@ enum RegistryServiceProgram {
         Flag(name: "prom-listen-addr", meaning: "--metrics (default: :9102)"),
     ]
 
-    /// Those of libp2p's identity and of etcd's own cluster.
+    /// The ignored flags, which configure the libp2p identity and etcd's own cluster.
     private static let idle = [
         Flag(name: "keyfile", meaning: "ignored"), Flag(name: "algo", meaning: "ignored"),
         Flag(name: "bits", meaning: "ignored"), Flag(name: "ephemeral", meaning: "ignored", isSwitch: true),
         Flag(name: "etcd-peer-port", meaning: "ignored"),
     ]
 
-    /// What a command line asks of `regdns serve`.
+    /// The settings for `regdns serve` that a command line translates to.
     struct Wish: Hashable {
-        /// Variables that win over those of the environment, since they were typed.
+        /// Variables derived from explicit flags. They override the environment.
         var typed: [String: String] = [:]
-        /// Variables that count where the environment says nothing.
+        /// Variables that apply only if the environment does not set them.
         var defaults = ["REGDNS_METRICS": "0.0.0.0:9102"]
-        /// What is said of flags without effect.
+        /// A warning about ignored flags.
         var warning: String?
     }
 
-    /// What a process does that was called by the program's name: the arguments of `regdns` that come to the same. Its
-    /// variables stand in `ProcessFacts` from then on.
+    /// Translates a `registry-service` command line to `regdns` arguments, and adds the variables for its flags to
+    /// `ProcessFacts`.
     static func arguments(_ given: some Collection<String>) throws(UserError) -> [String] {
         let line = try GoFlags(given, of: name, flags: flags + idle)
         guard !line.asksForHelp else {
@@ -82,9 +82,9 @@ enum RegistryServiceProgram {
         return wish
     }
 
-    /// Who the other nodes are.
+    /// Parses the clustering flags.
     private static func readCluster(_ line: GoFlags, _ wish: inout Wish) throws(UserError) {
-        // Read here, and so without the warning that the server has for it.
+        // This function handles the variable, so clear it to suppress the server's warning about it.
         wish.typed["P2P_BOOTSTRAPS"] = ""
         if try line.isOn("local") { return }
         wish.defaults["REGDNS_GOSSIP"] = "0.0.0.0:7946"
@@ -103,7 +103,7 @@ enum RegistryServiceProgram {
         if !seeds.isEmpty { wish.typed["REGDNS_JOIN"] = seeds.joined(separator: ",") }
         let others = [ClusterSettings.join.spec, ClusterSettings.joinDNS.spec, ClusterSettings.joinDirectory.spec]
         let isTold = others.contains { ProcessFacts.environment[$0.environmentName]?.isEmpty == false }
-        // A node that was told of nobody by mistake would be a cluster of its own.
+        // Require a seed, because a node that has none by mistake would form a separate cluster.
         guard isNew || isTold || !seeds.isEmpty else {
             throw UserError(
                 what: "-bootstrap", why: "is required unless P2P_BOOTSTRAPS is set",
@@ -123,7 +123,7 @@ enum RegistryServiceProgram {
         return endpoint
     }
 
-    /// Without a host all addresses are meant, as in Go.
+    /// Parses the metrics listen address. As in Go, an empty host means all addresses.
     private static func metrics(_ text: String) throws(UserError) -> String {
         guard let endpoint = SocketEndpoint.parse(text.hasPrefix(":") ? "0.0.0.0" + text : text) else {
             throw UserError(

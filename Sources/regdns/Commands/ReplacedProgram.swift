@@ -1,22 +1,21 @@
 import Publishing
 
-/// The programs that regdns replaces and whose command lines it takes, when it is called by their name: by a link
-/// beside the binary, or as `regdns NAME …`.
+/// A program whose command line regdns emulates, when invoked through a link with that name or as `regdns NAME …`.
 ///
-/// Two are also known without their name, since their images are run so: `regdns consul://10.0.0.5:8500` is
-/// Registrator, `regdns --api_port 9000` Amalgam8's registry.
+/// Two programs are also recognised by their arguments alone, because their container images are run that way: `regdns
+/// consul://10.0.0.5:8500` is Registrator, and `regdns --api_port 9000` is Amalgam8's registry.
 enum ReplacedProgram: String, CaseIterable {
     /// Amalgam8's registry.
     case a8registry
     /// The client and the server of PhysarumSM's service registry.
     case registryCLI = "registry-cli"
     case registryService = "registry-service"
-    /// Gliderlabs' bridge from Docker to registries.
+    /// Gliderlabs' Registrator, which registers Docker containers.
     case registrator
-    /// That of RackHD's neighborhood-manager.
+    /// The registry of RackHD's neighborhood-manager.
     case registry
 
-    /// The program that a command line calls, and what follows its name.
+    /// Returns the emulated program that a command line invokes and its arguments, or nil if there is none.
     static func called(by line: [String]) -> (program: Self, arguments: ArraySlice<String>)? {
         if let own = line.first?.split(separator: "/").last, let program = Self(rawValue: String(own)) {
             return (program, line.dropFirst())
@@ -31,7 +30,7 @@ enum ReplacedProgram: String, CaseIterable {
         return meant(by: words).map { ($0, words) }
     }
 
-    /// The program that flags, or the address of a registry, were written for.
+    /// Infers the program from its flags or from a registry URL argument.
     private static func meant(by words: ArraySlice<String>) -> Self? {
         guard let first = words.first, let last = words.last else { return nil }
         let isAddress = last.contains("://") || (try? TargetAddress(last)) != nil
@@ -39,7 +38,7 @@ enum ReplacedProgram: String, CaseIterable {
         return first.hasPrefix("-") && words.contains(where: Amalgam8Program.hasOwnFlag) ? .a8registry : nil
     }
 
-    /// Does what the arguments ask for, and returns the exit status.
+    /// Runs the program and returns its exit status.
     func run(_ arguments: ArraySlice<String>) async throws(UserError) -> Int32 {
         let own: [String]
         switch self {
@@ -52,8 +51,9 @@ enum ReplacedProgram: String, CaseIterable {
         return own.isEmpty ? ExitStatus.done.rawValue : await Main.run(own)
     }
 
-    /// The arguments of `regdns` that come to the same, with variables in `ProcessFacts`; nil for a program that is no
-    /// server, or may be none.
+    /// Returns the equivalent `regdns` arguments and adds the program's variables to `ProcessFacts`.
+    ///
+    /// Returns nil for a program that does not always run a server.
     func settings(_ arguments: ArraySlice<String>) throws(UserError) -> [String]? {
         switch self {
         case .a8registry: try Amalgam8Program.arguments(arguments)

@@ -1,7 +1,7 @@
 import ArgumentParser
 import JSON
 
-/// `regdns top`: how a server is, as it changes.
+/// `regdns top`: shows a live view of a node.
 struct TopCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "top", abstract: "Show a live view of a node and its services.",
@@ -28,7 +28,7 @@ struct TopCommand: AsyncParsableCommand {
             try await TopScreen(watcher: watcher, screen: screen).run()
             return
         }
-        // The last changes come at once, if there are any.
+        // The server sends its recent changes immediately, so wait briefly for them.
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await watcher.follow() }
             group.addTask { await watcher.hearBacklog() }

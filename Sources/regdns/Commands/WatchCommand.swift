@@ -33,9 +33,9 @@ struct WatchCommand: AsyncParsableCommand {
     }
 }
 
-/// How `watch` prints an event.
+/// Formats the events of `regdns watch`.
 enum WatchReport {
-    /// The event's line; nil for events that say nothing to the user.
+    /// Returns the line to print for an event, or nil if the event is not shown.
     static func line(_ event: ServerSentEvent, _ format: OutputFormat, now: Date = .now) -> String? {
         if event.name == "compacted" {
             StandardStreams.complain(

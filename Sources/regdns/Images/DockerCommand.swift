@@ -4,11 +4,12 @@ import RegistryStore
 import Subprocess
 import Synchronization
 
-/// The `docker` program, which knows its user's engine and passwords. What it prints goes to standard error, unless
-/// somebody watches it.
+/// Runs the Docker CLI, which has the user's engine configuration and registry credentials.
+///
+/// Its output goes to standard error unless the caller passes a line handler.
 enum DockerCommand {
     private static let answerMax = 16 << 20
-    /// Lines that are kept to be shown when it fails.
+    /// The number of trailing output lines retained for display on failure.
     private static let linesMax = 100
 
     /// Whether `docker` is on `PATH`.
@@ -18,14 +19,16 @@ enum DockerCommand {
         }
     }
 
+    /// Runs `docker` and throws if it fails.
+    ///
     /// - Parameters:
-    ///   - input: for its standard input.
-    ///   - remedy: what may help when it fails.
-    ///   - watch: gets each line that it prints; they go to standard error only when it fails.
+    ///   - input: The bytes to write to its standard input.
+    ///   - remedy: The advice to include in the error.
+    ///   - watch: Called with each output line. If it is set, output goes to standard error only on failure.
     static func run(
         _ arguments: String..., input: [UInt8] = [], remedy: String, watch: (@Sendable (String) -> Void)? = nil
     ) async throws(UserError) {
-        // It may end without reading all of its input.
+        // `docker` may exit without reading all of its input.
         ProcessLimits.ignoreBrokenPipes()
         do {
             if let watch {
@@ -41,7 +44,7 @@ enum DockerCommand {
                 .name("docker"), arguments: Arguments(arguments), input: .inputWriter, output: .currentStandardError,
                 error: .currentStandardError
             ) { program in
-                // Then its status says more than this error.
+                // If the write fails, the exit status is the more useful error.
                 _ = try? await program.standardInputWriter.write(input)
             }
             try check(result.terminationStatus, arguments, remedy)
@@ -66,7 +69,7 @@ enum DockerCommand {
         }.terminationStatus
     }
 
-    /// What the engine says of an image.
+    /// Returns the output of `docker image inspect`.
     static func inspect(_ image: String) async throws(UserError) -> JSONValue {
         let (arguments, remedy) = (["image", "inspect", image], "see docker's output above")
         do {

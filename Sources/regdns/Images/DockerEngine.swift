@@ -4,13 +4,13 @@ import NIOCore
 import NIOHTTP1
 import RegistryStore
 
-/// A Docker engine, asked without the `docker` program.
+/// A client for the Docker Engine API that does not need the Docker CLI.
 struct DockerEngine: Sendable {
     private static let variable = "DOCKER_HOST"
 
     private let origin: HTTPOrigin
 
-    /// The engine that `DOCKER_HOST` names, or else this machine's.
+    /// Creates a client for the engine in `DOCKER_HOST`, or for the local socket if the variable is not set.
     init(environment: [String: String] = ProcessFacts.environment) throws(UserError) {
         let host = environment[Self.variable].flatMap { $0.isEmpty ? nil : $0 } ?? "unix:///var/run/docker.sock"
         let speaksTLS = environment["DOCKER_TLS_VERIFY"]?.isEmpty == false
@@ -24,10 +24,9 @@ struct DockerEngine: Sendable {
         self.origin = origin
     }
 
-    /// Where an engine listens, in the words of `DOCKER_HOST`: `unix:///run/docker.sock`, `tcp://10.0.0.1:2375`; nil
-    /// for what is none of them.
+    /// Parses a `DOCKER_HOST` value such as `unix:///run/docker.sock` or `tcp://10.0.0.1:2375`, or returns nil.
     ///
-    /// - Parameter isSecure: whether `tcp` means TLS.
+    /// - Parameter isSecure: Whether `tcp` implies TLS.
     static func origin(_ host: String, isSecure: Bool = false) -> HTTPOrigin? {
         guard let mark = host.firstRange(of: "://") else { return nil }
         let rest = host[mark.upperBound...]
@@ -41,7 +40,7 @@ struct DockerEngine: Sendable {
 
     /// The engine's description of an image, or nil if it does not have the image.
     func inspect(_ image: String) async throws(UserError) -> JSONValue? {
-        // Slashes are a part of the path there.
+        // The Engine API expects the slashes in an image name unescaped.
         let path = image.split(separator: "/").map { PercentEncoding.part(String($0)) }.joined(separator: "/")
         let reply: HTTPReply
         do throws(HTTPFailure) {

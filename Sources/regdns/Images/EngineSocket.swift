@@ -1,13 +1,13 @@
 import FoundationEssentials
 import Glibc
 
-/// The file by which a Docker engine of this machine is reached.
+/// The Unix socket of a local Docker engine.
 struct EngineSocket {
     let path: String
 
     init(_ path: String) { self.path = path }
 
-    /// That this process may not open it, and who may; nil when it may, or when there is none.
+    /// An error that explains who may open the socket. Nil if this process has access or the socket does not exist.
     var refusal: UserError? {
         let files = FileManager.default
         guard !files.isReadableFile(atPath: path) || !files.isWritableFile(atPath: path),
@@ -31,7 +31,7 @@ struct EngineSocket {
                 : "in a container, start it with \(asOwner); on a host, run regdns as that user")
     }
 
-    /// Attributes of files are numbers of several types.
+    /// Converts a file attribute, whose integer type varies, to `UInt64`.
     private static func number(_ attribute: Any?) -> UInt64? {
         (attribute as? any BinaryInteger).flatMap { UInt64(exactly: $0) }
     }

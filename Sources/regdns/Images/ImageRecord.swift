@@ -1,14 +1,14 @@
 import JSON
 import RegistryStore
 
-/// What a Docker engine says of an image (`docker image inspect`, `GET /images/NAME/json`).
+/// An image description from `docker image inspect` or `GET /images/NAME/json`.
 struct ImageRecord: Sendable {
-    /// SHA-256 of its configuration, in hexadecimal digits.
+    /// The SHA-256 of the image configuration, in hexadecimal.
     private let id: String
-    /// Where it was pushed to or pulled from: `REPOSITORY@sha256:…`.
+    /// The repositories that the image was pushed to or pulled from, as `REPOSITORY@sha256:…`.
     private let digests: [String]
 
-    /// - Parameter name: of the image, for errors.
+    /// - Parameter name: The image name, for error messages.
     init(_ name: String, _ json: JSONValue) throws(UserError) {
         let record = json.arrayValue?.first ?? json
         guard let id = record.member("Id")?.stringValue, id.hasPrefix("sha256:"), id.utf8.count == 71 else {
@@ -20,10 +20,10 @@ struct ImageRecord: Sendable {
         digests = record.member("RepoDigests")?.arrayValue?.compactMap(\.stringValue) ?? []
     }
 
-    /// The id as IPFS writes hashes (CID version 1, in base 16, of raw octets with SHA-256): the same on all engines.
+    /// The image ID as an IPFS CID (version 1, base 16, raw codec, SHA-256), which is the same on every engine.
     var contentID: String { "f01551220" + id }
 
-    /// Repository and digest by which others pull what this name stands for.
+    /// Returns the `REPOSITORY@DIGEST` reference for pulling the image that was pushed as `name`.
     func pushed(as name: String) throws(UserError) -> String {
         let repository = Self.repository(of: name)
         let digest = digests.compactMap { text -> Substring? in
@@ -40,14 +40,14 @@ struct ImageRecord: Sendable {
         return "\(repository)@\(digest)"
     }
 
-    /// The name without tag and digest. A colon before the last slash stands before a port.
+    /// Returns `name` without its tag and digest. A colon before the last slash separates a port, not a tag.
     static func repository(of name: String) -> String {
         let plain = name.prefix { $0 != "@" }
         let start = plain.lastIndex(of: "/") ?? plain.startIndex
         return String(plain[start...].lastIndex(of: ":").map { plain[..<$0] } ?? plain)
     }
 
-    /// As engines write repositories of Docker Hub.
+    /// Returns the short form of a Docker Hub repository, as engines report it.
     private static func familiar(_ repository: Substring) -> Substring {
         var name = repository
         for start in ["index.docker.io/", "docker.io/", "library/"] where name.hasPrefix(start) {

@@ -2,31 +2,31 @@ import JSON
 import RegistryStore
 import TextFiles
 
-/// The configuration of a service as PhysarumSM writes it: what it requires, and how its image is built.
+/// A PhysarumSM service configuration: the service's requirements and how to build its image.
 ///
-/// Names of members are read without regard to case, `null` says nothing, and members that nobody knows are left out.
+/// Field names are case-insensitive. Null values and unknown fields are ignored.
 struct ServiceConfig: Hashable, Sendable {
     /// A file that is copied into the image.
     struct Copy: Hashable, Sendable {
         let source: String
         let destination: String
-        /// Where the file says so, for errors.
+        /// The `file:line` of the entry, for error messages.
         let place: String
     }
 
-    /// Round-trip times in milliseconds: what it should have, and what it must have.
+    /// The preferred (soft) and required (hard) round-trip times in milliseconds.
     private(set) var softRTT: Int64 = 0
     private(set) var hardRTT: Int64 = 0
     private(set) var cpu: Int64 = 0
     private(set) var memory: Int64 = 0
-    /// The image that it is built on.
+    /// The base image.
     private(set) var base = "ubuntu:16.04"
     private(set) var copies: [Copy] = []
-    /// Run while the image is built.
+    /// The commands to run during the build.
     private(set) var steps: [String] = []
-    /// Runs the service; empty: what the base runs.
+    /// The command that starts the service. If it is empty, the base image's command is used.
     private(set) var command = ""
-    /// Whether its proxy only calls others.
+    /// Whether the proxy only makes outgoing calls and does not announce the service.
     private(set) var isClient = false
 
     private let path: String
@@ -42,7 +42,7 @@ struct ServiceConfig: Hashable, Sendable {
         try self.init(path: path, text: text)
     }
 
-    /// Reads what is in a file; `path` is for errors.
+    /// Parses the contents of a configuration file. `path` is used in error messages.
     init(path: String, text: [UInt8]) throws(UserError) {
         self.path = path
         var reader = JSONReader(text, ignoresMark: true)
@@ -57,7 +57,7 @@ struct ServiceConfig: Hashable, Sendable {
         }
     }
 
-    /// The line that an octet stands in, and its text from there on.
+    /// Returns the line number of the byte at `offset`, and the rest of that line.
     private static func line(at offset: Int, in text: [UInt8]) -> (number: Int, rest: String) {
         let number = text.prefix(offset).count { $0 == UInt8(ascii: "\n") } + 1
         let rest = text.dropFirst(offset).prefix { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") }
@@ -151,14 +151,14 @@ struct ServiceConfig: Hashable, Sendable {
         if try !isNull(&reader) { try reader.readArray(body) }
     }
 
-    /// Whether `null` comes next, which is read then.
+    /// Consumes the next value and returns true if it is `null`.
     private static func isNull(_ reader: inout JSONReader) throws(JSONError) -> Bool {
         guard reader.peek() == UInt8(ascii: "n") else { return false }
         _ = try reader.readValue()
         return true
     }
 
-    /// Reads one value; nil for `null`.
+    /// Reads and converts one value. Returns nil for `null`.
     private static func value<Value>(
         _ reader: inout JSONReader, _ expected: String, _ take: (JSONValue) -> Value?
     ) throws(JSONError) -> Value? {

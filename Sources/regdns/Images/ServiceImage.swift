@@ -3,43 +3,43 @@ import JSON
 import RegistryStore
 import TextFiles
 
-/// The image of a service, as a configuration of PhysarumSM describes it.
+/// Builds, pushes and pulls the image described by a PhysarumSM service configuration.
 struct ServiceImage: Sendable {
-    /// A program beside the service that finds others for it.
+    /// A sidecar program that discovers other services on behalf of the service.
     struct Proxy: Sendable {
         let path: String
-        /// Runs it; nil: as PhysarumSM does.
+        /// The command that starts the proxy, or nil for PhysarumSM's default.
         var command: String?
     }
 
-    /// What a definition says of an image.
+    /// The hashes that identify an image in a service definition.
     struct Hashes: Hashable, Sendable {
         let content: String
-        /// Repository and digest, by which it is pulled.
+        /// The `REPOSITORY@DIGEST` reference for pulling the image.
         let docker: String
     }
 
     let config: ServiceConfig
-    /// The image's name, as it is pushed.
+    /// The name that the image is pushed under.
     let name: String
-    /// What the proxy announces.
+    /// The service name that the proxy announces.
     let service: String
-    /// Where files are copied from.
+    /// The directory that files are copied from.
     var folder = "."
-    /// Nil: the service runs alone.
+    /// The proxy, or nil to run the service without one.
     var proxy: Proxy?
-    /// Told each step.
+    /// Called with a message for each step.
     let tell: @Sendable (String) -> Void
-    /// Told what docker prints; nil: it goes to standard error.
+    /// Called with each line of Docker's output. If it is nil, the output goes to standard error.
     var watch: (@Sendable (String) -> Void)?
 
-    /// Of all files that go into an image: they are in memory while docker reads them.
+    /// The limit on the total size of the copied files, which are held in memory while Docker reads them.
     private static let octetsMax = 2 << 30
     private static let dockerfileName = "Dockerfile"
     private static let proxyName = "proxy"
     private static let proxyConfigName = "conf.json"
 
-    /// What `regdns define --build` registers: the image is built and pushed, and all of it said in one definition.
+    /// Builds and pushes an image and returns the service definition for `regdns define --build`.
     static func definition(
         of service: String, building config: String, as name: String
     ) async throws(UserError) -> JSONValue {
@@ -72,7 +72,7 @@ struct ServiceImage: Sendable {
         return try await hashes(contentID)
     }
 
-    /// Pulls an image that somebody has pushed.
+    /// Pulls an existing image.
     func pull(contentID: String? = nil) async throws(UserError) -> Hashes {
         tell("Pulling existing image")
         try await DockerCommand.run(
@@ -104,7 +104,7 @@ struct ServiceImage: Sendable {
         return hashes
     }
 
-    // MARK: What docker gets
+    // MARK: Build context
 
     var dockerfile: String {
         var lines = ["FROM \(config.base)", "WORKDIR /app"]
@@ -122,7 +122,7 @@ struct ServiceImage: Sendable {
         return lines.joined(separator: "\n") + "\n"
     }
 
-    /// Names with blanks need docker's other form.
+    /// Returns a `COPY` instruction. Names that contain whitespace need the JSON form.
     private static func line(_ copy: ServiceConfig.Copy) -> String {
         let names = [copy.source, copy.destination]
         guard names.contains(where: { $0.contains(where: \.isWhitespace) }) else {
@@ -137,7 +137,7 @@ struct ServiceImage: Sendable {
         return start + announced + " > proxy.log 2>&1"
     }
 
-    /// The files that the image is built from.
+    /// Returns the build context as a tar archive.
     func context() throws(UserError) -> [UInt8] {
         var archive = TarArchive()
         _ = archive.add(Self.dockerfileName, Array(dockerfile.utf8))
@@ -184,7 +184,7 @@ struct ServiceImage: Sendable {
 }
 
 extension ServiceConfig {
-    /// What regdns keeps of a service.
+    /// Returns the service definition to store in regdns.
     func definition(_ hashes: ServiceImage.Hashes) -> JSONValue {
         func rtt(_ time: Int64) -> JSONValue { .object([("rtt", .number("\(time)"))]) }
         let network = JSONValue.object([("soft", rtt(softRTT)), ("hard", rtt(hardRTT))])
@@ -197,7 +197,7 @@ extension ServiceConfig {
         ])
     }
 
-    /// What PhysarumSM's proxy reads.
+    /// The configuration file for PhysarumSM's proxy.
     var proxyConfig: JSONValue {
         func rtt(_ time: Int64) -> JSONValue { .object([("RTT", .number("\(time)"))]) }
         return .object([

@@ -1,13 +1,13 @@
-/// Files as one archive in the format of POSIX.1-1988 (ustar), which `docker build` reads from its standard input.
+/// Builds a POSIX.1-1988 (ustar) archive for the standard input of `docker build`.
 ///
-/// All of them belong to root and are as old as 1970, so that the same files make the same image.
+/// Every file is owned by root and has modification time 0, so that the same files produce the same image.
 struct TarArchive {
     private static let block = 512
     private static let nameMax = 100
 
     private var octets: [UInt8] = []
 
-    /// Adds an ordinary file; false when its name is too long for the format.
+    /// Adds a regular file. Returns false if its name is too long for the format.
     mutating func add(_ name: String, isExecutable: Bool = false, _ content: [UInt8]) -> Bool {
         guard let (prefix, name) = Self.parts(Array(name.utf8)) else { return false }
         var header: [UInt8] = []
@@ -29,7 +29,7 @@ struct TarArchive {
         put(Array("ustar\0".utf8) + Array("00".utf8), 8)
         put([], 32 + 32 + 8 + 8)
         put(prefix, 155 + 12)
-        // The sum is made with blanks in its own place.
+        // The checksum is computed with its own field filled with spaces.
         let sum = String(header.reduce(0) { $0 + Int($1) }, radix: 8).utf8
         let digits = [UInt8](repeating: UInt8(ascii: "0"), count: 6 - sum.count) + sum + [0, UInt8(ascii: " ")]
         header.replaceSubrange(checksum..<checksum + 8, with: digits)
@@ -39,13 +39,13 @@ struct TarArchive {
         return true
     }
 
-    /// The archive with its end.
+    /// Appends the end-of-archive marker and returns the archive.
     consuming func whole() -> [UInt8] {
         octets += [UInt8](repeating: 0, count: 2 * Self.block)
         return octets
     }
 
-    /// A long name is cut at one of its slashes; nil when there is none in the right place.
+    /// Splits a long name at a slash into ustar's prefix and name fields. Returns nil if no split fits.
     private static func parts(_ name: [UInt8]) -> (prefix: [UInt8], name: [UInt8])? {
         if name.count <= nameMax { return ([], name) }
         guard

@@ -1,18 +1,20 @@
 import Logging
 
-/// Levels as systemd's journal knows them: a mark at the beginning of a line (sd-daemon(3)), which it takes off.
+/// The log level prefixes that the systemd journal parses and strips from each line (sd-daemon(3)).
 enum JournalPriority {
-    /// Whether the journal reads standard error itself: `JOURNAL_STREAM` names the stream, so that a program whose
-    /// errors go elsewhere, and which has the variable all the same, does not take it for its own.
+    /// Whether standard error is connected to the journal.
+    ///
+    /// `JOURNAL_STREAM` identifies the journal's stream. It must match standard error, because a process whose output
+    /// is redirected may still inherit the variable.
     private static let readsErrors: Bool = {
         guard let stream = ProcessFacts.environment["JOURNAL_STREAM"] else { return false }
         return stream == ManagerCalls.identity(of: 2)
     }()
 
-    /// What a line on standard error begins with; nothing where the journal does not read it.
+    /// Returns the prefix for a line on standard error, which is empty unless the journal reads that stream.
     static func mark(_ level: Logger.Level) -> [UInt8] { readsErrors ? Array("<\(number(level))>".utf8) : [] }
 
-    /// The priority of syslog(3).
+    /// Returns the syslog(3) priority for `level`.
     static func number(_ level: Logger.Level) -> Int {
         switch level {
         case .critical: 2

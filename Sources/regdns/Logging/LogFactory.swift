@@ -2,10 +2,10 @@ import HTTPServer
 import Logging
 import Synchronization
 
-/// Makes the loggers of the server's parts. Their form and level may change while they are used.
+/// Creates the loggers for the server's components. The format and level can change while the loggers are in use.
 struct LogFactory: Sendable {
     private let rules: LogRules
-    /// Whether lines that a request causes name its trace.
+    /// Whether lines logged while handling a request include its trace and span IDs.
     private let namesTraces: Bool
 
     init(format: LogFormat, level: Logger.Level, namesTraces: Bool = false) {
@@ -15,15 +15,16 @@ struct LogFactory: Sendable {
 
     var format: LogFormat { rules.format }
 
-    /// Has all lines written so from now on.
+    /// Changes the format and level of all loggers, including existing ones.
     func use(format: LogFormat, level: Logger.Level) { rules.use(format: format, level: level) }
 
-    /// - Parameter module: the part, as the lines name it.
+    /// - Parameter module: The component name that appears in each line.
     func logger(_ module: String) -> Logger {
         Logger(label: module) { traced(ServerLogHandler(module: $0, rules)) }
     }
 
-    /// For threads and event loops that must go on when nobody reads standard error.
+    /// Returns a logger that never blocks, for threads and event loops that must keep running if standard error is
+    /// full.
     func loggerForEventLoops(_ module: String) -> Logger {
         Logger(label: module) { traced(ServerLogHandler(module: $0, rules, write: StandardStreams.errorLater)) }
     }
@@ -38,14 +39,14 @@ struct LogFactory: Sendable {
         return handler
     }
 
-    /// Makes libraries that ask the logging system for a logger write as we do, their trouble only.
+    /// Routes the logs of libraries that use swift-log through our handler, at warning level and above.
     func bootstrap() {
         let rules = rules
         LoggingSystem.bootstrap { ServerLogHandler(module: $0, rules, least: .warning) }
     }
 }
 
-/// What all loggers of the process go by.
+/// The log format and level, shared by all loggers in the process.
 final class LogRules: Sendable {
     private let formatNumber: Atomic<Int>
     private let levelNumber: Atomic<Int>

@@ -1,6 +1,6 @@
 import Logging
 
-/// The form of a log line.
+/// The output format of log lines.
 enum LogFormat: String, Sendable, CaseIterable {
     case text
     case json
@@ -19,7 +19,7 @@ extension ValueForm where Value == Logger.Level {
     ) { text in
         switch text.lowercased() {
         case "warn": .warning
-        // The words that Amalgam8 and SkyDNS have for it.
+        // Amalgam8 and SkyDNS use these names for the level.
         case "fatal", "panic": .critical
         default: Logger.Level(rawValue: text.lowercased())
         }

@@ -3,9 +3,9 @@ import JSON
 import Logging
 import RegistryStore
 
-/// One log event as a line of bytes, with its line break.
+/// Formats a log event as one line of bytes, including the trailing newline.
 enum LogLine {
-    /// Field names per format: Amalgam8's for json, Logstash's event schema for logstash.
+    /// The `json` format uses Amalgam8's field names, and `logstash` follows the Logstash event schema.
     static func bytes(
         _ format: LogFormat, time: Date, level: Logger.Level, module: String, message: String,
         metadata: [(key: String, value: String)]
@@ -26,7 +26,7 @@ enum LogLine {
         return Array((line + "\n").utf8)
     }
 
-    /// A value as it stands after `key=`: in quotes where it has blanks or quotes.
+    /// Formats the value of a `key=value` pair, quoting it if it is empty or contains a space, a quote or `=`.
     private static func textValue(_ text: String) -> String {
         let needsQuotes = text.isEmpty || text.contains { $0 == " " || $0 == "\"" || $0 == "=" }
         guard needsQuotes else { return PlainText.oneLine(text) }

@@ -11,13 +11,13 @@ struct ServerLogHandler: LogHandler {
 
     private let module: String
     private let rules: LogRules
-    /// The level of this logger alone; nil: that of all.
+    /// Overrides the shared log level for this logger, if not nil.
     private var ownLevel: Logger.Level?
-    /// Whatever the level of all is, less is not written.
+    /// The lowest level that this logger writes, regardless of the shared level.
     private let least: Logger.Level
     private let write: @Sendable ([UInt8]) -> Void
 
-    /// - Parameter write: takes one line; standard error unless a test looks.
+    /// - Parameter write: Writes one line. Tests replace it to capture the output.
     init(
         module: String, _ rules: LogRules, least: Logger.Level = .trace,
         write: @escaping @Sendable ([UInt8]) -> Void = StandardStreams.error
@@ -53,13 +53,13 @@ struct ServerLogHandler: LogHandler {
 
 /// The process's output streams.
 enum StandardStreams {
-    /// Writes to standard output; a reader that went away is no error.
+    /// Writes to standard output, ignoring errors such as a closed pipe.
     @Sendable static func output(_ bytes: [UInt8]) { _ = try? FileDescriptor.standardOutput.writeAll(bytes) }
 
-    /// Writes to standard error; a reader that went away is no error.
+    /// Writes to standard error, ignoring errors such as a closed pipe.
     @Sendable static func error(_ bytes: [UInt8]) { _ = try? FileDescriptor.standardError.writeAll(bytes) }
 
-    /// Has another thread write to standard error. While a reader does not read, only so many lines wait for it.
+    /// Writes to standard error on a background queue. Drops the line if `linesWaitingMax` lines are already queued.
     @Sendable static func errorLater(_ bytes: [UInt8]) {
         guard linesWaiting.add(1, ordering: .relaxed).newValue <= linesWaitingMax else {
             linesWaiting.subtract(1, ordering: .relaxed)
@@ -75,10 +75,10 @@ enum StandardStreams {
     private static let linesWaiting = Atomic<Int>(0)
     private static let linesWaitingMax = 1000
 
-    /// One line to standard output.
+    /// Writes one line to standard output.
     static func print(_ line: String) { output(Array((line + "\n").utf8)) }
 
-    /// One line to standard error.
+    /// Writes one line to standard error, with a journal priority if the line is an error or a warning.
     static func complain(_ line: String) {
         let level: Logger.Level? =
             line.hasPrefix("regdns: warning: ") ? .warning : line.hasPrefix("regdns: ") ? .error : nil

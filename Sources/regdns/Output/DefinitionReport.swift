@@ -1,12 +1,12 @@
 import JSON
 import RegistryStore
 
-/// How verbs print definitions of services.
+/// Formats service definitions.
 enum DefinitionReport {
-    /// One definition: a line for each member, nested names joined by dots.
+    /// Returns a table with one row per field of a definition. Nested names are joined with dots.
     static func table(_ definition: JSONValue) -> TextTable { StatusReport.table(definition, depthMax: 8) }
 
-    /// Many: a column for each known member.
+    /// Returns a table with one row per definition and one column per well-known field.
     static func table(_ definitions: [(service: String, definition: JSONValue)]) -> TextTable {
         let columns = [
             ("CONTENT HASH", ["content_hash"]), ("DOCKER HASH", ["docker_hash"]),

@@ -1,8 +1,8 @@
 import JSON
 
-/// How `lookup --explain` prints an answer and its reasons for people.
+/// Formats the human-readable output of `regdns lookup --explain`.
 enum ExplainedLookupReport {
-    /// The first lines say what was answered, then come the records as dig shows them, then the reasons.
+    /// Returns a summary line, the records in dig's format, and then the explanation.
     static func text(_ answer: JSONValue) -> String {
         func word(_ name: String) -> String { answer.member(name)?.stringValue ?? "" }
         var head = "\(word("name")) \(word("type")): \(word("rcode")) (\(word("source")))"

@@ -2,9 +2,11 @@ import Basics
 import JSON
 import RegistryStore
 
-/// How verbs print instances.
+/// Formats instances.
 enum InstanceReport {
-    /// - Parameter service: whose instances they are, when all are one service's.
+    /// Prints instances sorted by service and ID.
+    ///
+    /// - Parameter service: The service name, if all instances belong to one service.
     static func print(_ instances: [InstanceRecord], _ format: OutputFormat, of service: String? = nil) {
         let sorted = instances.sorted { ($0.service, $0.id) < ($1.service, $1.id) }
         switch format {
@@ -13,7 +15,7 @@ enum InstanceReport {
         }
     }
 
-    /// Lease and TTL stand side by side, for they are often confused.
+    /// Returns the instance table. Lease and TTL are adjacent columns because users often confuse them.
     static func table(_ instances: [InstanceRecord], of service: String? = nil) -> TextTable {
         TextTable(
             columns: [
@@ -46,14 +48,14 @@ enum InstanceReport {
     }
 }
 
-/// How verbs print services.
+/// Formats service summaries.
 enum ServiceReport {
     struct Service: Hashable, Sendable {
         let name: String
         let tags: [String]
         let instances: Int
         let up: Int
-        /// The name at which the DNS answers with all of them.
+        /// The DNS name that resolves to all instances of the service.
         let dnsName: String?
     }
 
@@ -62,7 +64,7 @@ enum ServiceReport {
             Service(
                 name: name, tags: Set(members.flatMap(\.tags)).sorted(), instances: members.count,
                 up: members.count { $0.status.isEmpty || $0.status.uppercased() == "UP" },
-                // The name that instances share stands first.
+                // An instance's first name is the one that all instances of the service share.
                 dnsName: members.lazy.compactMap(\.names.first).first)
         }.sorted { $0.name < $1.name }
     }

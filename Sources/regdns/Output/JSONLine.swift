@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// Building and printing of JSON, on the registry's own JSON code.
+/// Helpers for building and printing JSON.
 extension JSONValue {
     static func integer(_ number: Int) -> JSONValue { .number(String(number)) }
 

@@ -3,7 +3,7 @@ import DNSWire
 import JSON
 import RegistryStore
 
-/// How `lookup` prints an answer as JSON.
+/// Formats the JSON output of `regdns lookup`.
 enum LookupReport {
     static func json(_ reply: NameServer.Reply, _ question: Question) -> String {
         let message = reply.message

@@ -1,11 +1,11 @@
 import ArgumentParser
 import Glibc
 
-/// The form in which verbs print.
+/// The output format of a subcommand.
 enum OutputFormat: String, ExpressibleByArgument, CaseIterable, Sendable {
     case table
     case json
 
-    /// Tables for people, JSON for pipes.
+    /// A table if standard output is a terminal, and JSON otherwise.
     static var forThisTerminal: OutputFormat { isatty(STDOUT_FILENO) == 1 ? .table : .json }
 }

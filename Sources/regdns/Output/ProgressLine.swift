@@ -1,14 +1,14 @@
 import Glibc
 import Synchronization
 
-/// How far something is: one line of a terminal's standard error that is written over and over, and nothing elsewhere.
+/// A single progress line on standard error that is overwritten in place. It prints only to a terminal.
 final class ProgressLine: Sendable {
     private struct State {
         var shownAt: ContinuousClock.Instant?
         var isShown = false
     }
 
-    /// Between two writes.
+    /// The minimum interval between updates.
     private static let pause: Duration = .milliseconds(100)
 
     private let isOn: Bool
@@ -18,9 +18,9 @@ final class ProgressLine: Sendable {
         isOn = TerminalDevice.isTerminal(STDERR_FILENO) && environment["TERM"] != "dumb"
     }
 
-    /// Shows the text in place of the one before, at most ten times a second.
+    /// Replaces the line's text, at most ten times per second.
     ///
-    /// - Parameter always: also when it follows another one at once.
+    /// - Parameter always: Whether to bypass the rate limit.
     func show(always: Bool = false, _ text: @autoclosure () -> String) {
         guard isOn else { return }
         state.withLock { state in
@@ -32,7 +32,7 @@ final class ProgressLine: Sendable {
         }
     }
 
-    /// Takes the line away, before anything else is said.
+    /// Erases the line. Call this before printing anything else.
     func clear() {
         state.withLock { state in
             guard state.isShown else { return }

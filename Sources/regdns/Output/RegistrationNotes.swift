@@ -3,35 +3,34 @@ import FoundationEssentials
 import HTTPAdmin
 import RegistryStore
 
-/// What people are told of a registration that was made, beside its id: how long it is there, and why nobody may find
-/// it.
+/// The notices that `regdns add` prints after registering: when the instance expires, and why it may not resolve.
 struct RegistrationNotes: Sendable {
     let service: String
     let id: String
     let endpoint: String
-    /// Its names in the DNS, where they are not those that one expects.
+    /// The instance's DNS names, if they differ from the expected ones.
     var names: [String] = []
-    /// Why the DNS does not answer it, as the server says.
+    /// The server's reason why the instance does not resolve.
     var silence: String?
-    /// Whether it has a text, which the DNS answers whatever the endpoint is.
+    /// Whether the instance has a TXT record, which resolves regardless of the endpoint.
     var hasText = false
     var isOutOfService = false
-    /// Whether the command stays and renews it.
+    /// Whether the command keeps running and sends heartbeats (`--keep`).
     var isKept = false
-    /// The lease that was asked for, in seconds; nil when none was.
+    /// The requested lease in seconds, or nil if none was requested.
     var askedSeconds: Int64?
-    /// The lease that the server gave, in seconds; nil when it has none.
+    /// The granted lease in seconds, or nil if the instance is permanent.
     let leaseSeconds: Int64?
     /// The value of `--namespace`. Suggested commands repeat it, or they would act on the default namespace.
     var namespace: String?
 
-    /// One line each, for standard error.
+    /// Returns one line per notice, for standard error.
     func lines(now: Date = .now) -> [String] { [inTheDNS, life(now)].compactMap { $0?.description } }
 
     private var what: String { "\(service)/\(id)" }
     private var scope: String { namespace.map { " --namespace \($0)" } ?? "" }
 
-    /// Why the DNS has no address of it, or has it elsewhere; nil when it is where one expects it.
+    /// A notice that the instance does not resolve or resolves under an unexpected name. Nil if neither applies.
     private var inTheDNS: UserError? {
         guard case .unusable(let reason) = EndpointAddress(endpoint) else {
             if let silence {

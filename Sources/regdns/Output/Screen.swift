@@ -1,14 +1,14 @@
 import Glibc
 
-/// What a text is shown on.
+/// The width and colour support of an output device.
 struct Screen: Hashable, Sendable {
-    /// What a text means, where that is more than its words say. Each has a colour.
+    /// The semantic style of a piece of text. Each has its own colour.
     enum Tone: Hashable, Sendable {
-        /// It does not work.
+        /// A failure, shown in red.
         case down
-        /// It works less well than it should, or nobody is sure.
+        /// A degraded or uncertain state, shown in yellow.
         case suspect
-        /// It is beside the point.
+        /// Secondary text, shown dimmed.
         case faint
 
         fileprivate var code: String {
@@ -20,17 +20,17 @@ struct Screen: Hashable, Sendable {
         }
     }
 
-    /// Nil: it has no edge, and nothing is cut.
+    /// The terminal width, or nil if it is unlimited and nothing is truncated.
     var columns: Int?
     var hasColours = false
 
     /// A file or a pipe.
     static let none = Screen()
 
-    /// Whether a person looks at it.
+    /// Whether the output goes to a terminal.
     var isTerminal: Bool { columns != nil }
 
-    /// Where standard output goes.
+    /// The device that standard output is connected to.
     static var standardOutput: Screen { of(STDOUT_FILENO, ProcessFacts.environment) }
 
     static func of(_ descriptor: Int32, _ environment: [String: String]) -> Screen {
@@ -39,7 +39,7 @@ struct Screen: Hashable, Sendable {
             columns: TerminalDevice.size(descriptor)?.columns ?? 80, hasColours: wantsColours(environment))
     }
 
-    /// As no-color.org and bixense.com/clicolors have it.
+    /// Returns whether the environment allows colour, following no-color.org and bixense.com/clicolors.
     static func wantsColours(_ environment: [String: String]) -> Bool {
         let terminal = environment["TERM"] ?? ""
         return environment["NO_COLOR", default: ""].isEmpty && environment["CLICOLOR"] != "0"

@@ -2,11 +2,11 @@ import Basics
 import JSON
 import RegistryStore
 
-/// How `status` prints the server's account.
+/// Formats the output of `regdns status`.
 enum StatusReport {
-    /// One line for each fact, nested names joined by dots.
+    /// Returns a table with one row per field. Nested names are joined with dots.
     ///
-    /// - Parameter depthMax: what lies deeper is shown as JSON. The account is two levels deep.
+    /// - Parameter depthMax: Values nested deeper than this are shown as JSON. The status document has two levels.
     static func table(_ status: JSONValue, depthMax: Int = 3) -> TextTable {
         TextTable(
             columns: [.init(title: "WHAT", cut: .middle), .init(title: "VALUE", cut: .end)],
@@ -33,7 +33,7 @@ enum StatusReport {
         }
     }
 
-    // MARK: For a screen
+    // MARK: Terminal output
 
     /// The page for a terminal: readiness, persistence and problems first, then the details.
     static func page(_ status: JSONValue, on screen: Screen) -> [String] {
@@ -53,7 +53,7 @@ enum StatusReport {
         return lines
     }
 
-    /// Whether the registry survives a restart of this node.
+    /// Describes whether the registry survives a restart of this node.
     private static func persistence(_ status: JSONValue) -> (text: String, tone: Screen.Tone?) {
         func fact(_ name: String) -> String? { status.member("facts")?.member(name)?.stringValue }
         if let store = fact("store"), store != "memory" {
@@ -91,7 +91,7 @@ enum StatusReport {
         return name.hasSuffix("_ms") ? number + " ms" : number
     }
 
-    /// Who it is, and whether it works.
+    /// Returns a line with the node's name, readiness, uptime and version.
     static func headline(_ status: JSONValue, on screen: Screen) -> String {
         let node = PlainText.oneLine(status.member("node")?.stringValue ?? "the server")
         let reasons = texts(status, "not_ready").joined(separator: ", ")
@@ -103,7 +103,7 @@ enum StatusReport {
         return parts.joined(separator: ", ")
     }
 
-    /// What is degraded, and what an operator may not have meant.
+    /// Returns a line for each degraded component and each configuration warning.
     static func troubles(_ status: JSONValue, on screen: Screen) -> [String] {
         let degraded = (status.member("degraded")?.arrayValue ?? []).map { trouble in
             let (what, why) = (trouble.member("what")?.stringValue, trouble.member("why")?.stringValue)
@@ -123,7 +123,7 @@ enum StatusReport {
         screen.columns.map { TextWidth.cut(line, to: $0) } ?? line
     }
 
-    /// Days count where there are some, and seconds no more.
+    /// Formats an uptime. Seconds are dropped from one hour on, and minutes from one day on.
     static func span(_ seconds: Int64) -> String {
         guard seconds >= 86_400 else {
             return DurationText.format(.seconds(seconds >= 3600 ? seconds - seconds % 60 : seconds))

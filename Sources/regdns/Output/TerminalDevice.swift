@@ -1,6 +1,6 @@
 import Glibc
 
-/// What the kernel knows of a terminal, and does with it.
+/// Wraps the system calls for querying and configuring a terminal.
 enum TerminalDevice {
     struct Size: Hashable, Sendable {
         var columns: Int
@@ -9,7 +9,7 @@ enum TerminalDevice {
 
     static func isTerminal(_ descriptor: Int32) -> Bool { isatty(descriptor) == 1 }
 
-    /// Nil where there is no terminal, or one that does not know its size.
+    /// Returns the terminal's size, or nil if the descriptor is not a terminal or its size is unknown.
     static func size(_ descriptor: Int32) -> Size? {
         var size = winsize()
         // SAFETY: `size` is a live local of the type that this request writes; the call keeps no pointer.
@@ -20,24 +20,23 @@ enum TerminalDevice {
         return Size(columns: Int(size.ws_col), rows: Int(size.ws_row))
     }
 
-    // MARK: Keys
+    // MARK: Keyboard input
 
-    /// How a terminal treats its keys.
+    /// Saved terminal attributes.
     struct Manner: Sendable {
         fileprivate let flags: termios
     }
 
-    /// Has the keys of standard input come one by one and unseen, and none of them suspend the program. Signals of keys
-    /// (Ctrl-C) stay.
+    /// Disables line buffering, echo, and the suspend and quit keys on standard input. Ctrl-C still sends SIGINT.
     ///
-    /// - Returns: how it was; nil when standard input is no terminal.
+    /// - Returns: The previous attributes, or nil if standard input is not a terminal.
     static func takeKeys() -> Manner? {
         var flags = termios()
         // SAFETY: `flags` is a live local that the call writes; it keeps no pointer.
         guard unsafe tcgetattr(STDIN_FILENO, &flags) == 0 else { return nil }
         let before = Manner(flags: flags)
         flags.c_lflag &= ~tcflag_t(ICANON | ECHO)
-        // VSUSP and VQUIT: a program that stops half-way would leave the screen as it is.
+        // Disable VSUSP and VQUIT, because stopping that way would not restore the screen.
         flags.c_cc.10 = 0
         flags.c_cc.1 = 0
         restore(Manner(flags: flags))
@@ -50,10 +49,11 @@ enum TerminalDevice {
         _ = unsafe tcsetattr(STDIN_FILENO, TCSADRAIN, &flags)
     }
 
-    /// Waits for keys of standard input; empty when none came, nil at its end. Blocks its thread.
+    /// Blocks the thread until standard input has key presses. Returns an empty array on timeout and nil at end of
+    /// input.
     static func keys(withinMilliseconds time: Int32) -> [UInt8]? {
         var request = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
-        // SAFETY: `request` is the one live record that the call is told of; it keeps no pointer.
+        // SAFETY: `request` is a live local and the count is 1; the call keeps no pointer.
         guard unsafe poll(&request, 1, time) > 0 else { return [] }
         guard case .success(let keys) = StreamFile.piece(of: STDIN_FILENO, octetsMax: 64) else { return nil }
         return keys.isEmpty ? nil : keys

@@ -1,15 +1,15 @@
-/// Columns for people: two blanks apart, without blanks at line ends. Values stay on their line.
+/// A text table with two spaces between columns and no trailing spaces. Cells are never wrapped.
 struct TextTable: Sendable {
     struct Column: Sendable {
         let title: String
-        /// Numbers stand at the right, below each other's digits.
+        /// Whether the column is right-aligned.
         var isNumber = false
-        /// How its texts may be shortened; nil: never.
+        /// How cells may be truncated, or nil if they never are.
         var cut: TextWidth.Cut?
-        /// Of columns that do not fit even when they are shortened, the one with the highest number is left out first;
-        /// 0 stays.
+        /// The drop priority. If the table is too wide after truncation, the column with the highest value is dropped
+        /// first. A column with 0 is never dropped.
         var order = 0
-        /// What a terminal need not show when every row has it.
+        /// A default value. On a terminal, the column is hidden if every row has this value.
         var usual: String?
     }
 
@@ -28,18 +28,19 @@ struct TextTable: Sendable {
     var columns: [Column]
     var rows: [[Cell]]
 
-    /// A column is not shortened to less while there is one that can be left out; those that stay keep more.
+    /// The minimum widths of droppable (`further`) and permanent (`staying`) columns while a column can still be
+    /// dropped.
     private static let narrowest = (further: 12, staying: 36)
     private static let gap = 2
 
-    /// The table as it is, for all that are no terminals.
+    /// Renders a table without truncation or colour.
     static func render(header: [String], rows: [[String]]) -> String {
         TextTable(columns: header.map { Column(title: $0) }, rows: rows.map { $0.map { Cell($0) } }).text(on: .none)
     }
 
     func text(on screen: Screen) -> String { lines(on: screen).joined(separator: "\n") }
 
-    /// The header, then a line for each row.
+    /// Returns the header followed by one line per row.
     func lines(on screen: Screen) -> [String] {
         let (shown, widths) = layout(screen)
         let header = columns.map { Cell($0.title, .faint) }
@@ -68,7 +69,7 @@ struct TextTable: Sendable {
         var isCut = false
     }
 
-    /// Which columns are shown, and how wide each is.
+    /// Returns the indices of the visible columns and their widths.
     private func layout(_ screen: Screen) -> (shown: [Int], widths: [Width]) {
         let natural = columns.indices.map { place in
             rows.reduce(TextWidth.of(columns[place].title)) { width, cells in
@@ -90,11 +91,11 @@ struct TextTable: Sendable {
             guard let last else { break }
             shown.removeAll { $0 == last }
         }
-        // Nothing can be left out any more: what can be cut is cut as far as it takes.
+        // No more columns can be dropped, so truncate as far as necessary.
         return (shown, fit(shown, natural, room) { _ in 1 } ?? shown.map { Width(columns: natural[$0]) })
     }
 
-    /// Takes from the widest columns what is too much; nil when that is not enough.
+    /// Narrows the widest truncatable columns until the table fits in `room`. Returns nil if it cannot fit.
     private func fit(_ shown: [Int], _ natural: [Int], _ room: Int, narrowest: (Int) -> Int) -> [Width]? {
         var widths = shown.map { Width(columns: natural[$0]) }
         var excess = widths.reduce(Self.gap * (shown.count - 1)) { $0 + $1.columns } - room

@@ -1,4 +1,4 @@
-/// How many columns text takes on a terminal, and how it is made to fit.
+/// Measures, truncates and pads text in terminal columns.
 enum TextWidth {
     /// Splits text at white space into lines of at most `columns`. A longer word gets a line of its own.
     static func wrapped(_ text: String, to columns: Int) -> [String] {
@@ -13,27 +13,27 @@ enum TextWidth {
         return lines
     }
 
-    /// Where a text that is too long loses what is too much.
+    /// Where to truncate text that is too long.
     enum Cut: Hashable, Sendable {
-        /// Its beginning says most.
+        /// Keep the beginning.
         case end
-        /// Its end says as much as its beginning.
+        /// Keep the beginning and the end.
         case middle
     }
 
     static let ellipsis = "…"
 
     static func of(_ text: String) -> Int {
-        // Letters, digits and signs of ASCII, which are nearly all.
+        // Fast path for printable ASCII.
         if text.utf8.allSatisfy({ 0x20..<0x7F ~= $0 }) { return text.utf8.count }
         return text.reduce(0) { $0 + of($1) }
     }
 
-    /// Wide characters take two columns, marks that combine with others none.
+    /// Returns the width of a character. Wide characters take two columns and combining marks take none.
     static func of(_ character: Character) -> Int {
         var columns = 0
         for scalar in character.unicodeScalars {
-            // Parts of one picture are drawn as one, however many they are.
+            // An emoji sequence is drawn as one glyph, however many scalars it has.
             if scalar.properties.isEmojiPresentation || scalar.value == 0xFE0F { return 2 }
             columns += of(scalar)
         }
@@ -46,19 +46,19 @@ enum TextWidth {
         case .nonspacingMark, .enclosingMark, .format: return 0
         default: break
         }
-        // Vowels and finals of Hangul stand in the square of their first letter.
+        // Hangul vowels and final consonants combine with the leading consonant.
         if 0x1160...0x11FF ~= scalar.value || 0xD7B0...0xD7FF ~= scalar.value { return 0 }
         return wide.contains { $0 ~= scalar.value } ? 2 : 1
     }
 
-    /// What Unicode's East Asian Width calls wide or full width (UAX #11), by blocks.
+    /// The blocks whose East Asian Width is Wide or Fullwidth (UAX #11).
     private static let wide: [ClosedRange<UInt32>] = [
         0x1100...0x115F, 0x2E80...0x303E, 0x3041...0x4DBF, 0x4E00...0xA4CF, 0xA960...0xA97F, 0xAC00...0xD7A3,
         0xF900...0xFAFF, 0xFE10...0xFE19, 0xFE30...0xFE6F, 0xFF01...0xFF60, 0xFFE0...0xFFE6, 0x16FE0...0x18DFF,
         0x1AFF0...0x1B2FF, 0x1F200...0x1F2FF, 0x20000...0x3FFFD,
     ]
 
-    /// The text in at most so many columns, with an ellipsis for what is left out.
+    /// Truncates `text` to at most `limit` columns, marking the omission with an ellipsis.
     static func cut(_ text: String, to limit: Int, _ cut: Cut = .end) -> String {
         guard of(text) > limit else { return text }
         guard limit > 1 else { return limit == 1 ? ellipsis : "" }
@@ -67,7 +67,7 @@ enum TextWidth {
         return String(fitting(text, limit - 1 - tail)) + ellipsis + String(end)
     }
 
-    /// As many characters from the beginning as fit.
+    /// Returns the longest prefix that fits in `limit` columns.
     private static func fitting(_ characters: some Sequence<Character>, _ limit: Int) -> [Character] {
         var left = limit
         var taken: [Character] = []
@@ -79,7 +79,7 @@ enum TextWidth {
         return taken
     }
 
-    /// The text followed by blanks, or behind them, up to a width.
+    /// Pads `text` with spaces to `width` columns, on the left if `atStart` is true and otherwise on the right.
     static func padded(_ text: String, to width: Int, atStart: Bool = false) -> String {
         let blanks = String(repeating: " ", count: max(0, width - of(text)))
         return atStart ? blanks + text : text + blanks

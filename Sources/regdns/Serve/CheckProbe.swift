@@ -7,7 +7,8 @@ import NIOHTTP1
 import NIOPosix
 import TLS
 
-/// Asks services how they are, for the checks of Consul's clients. Of an answer only the status counts and is kept.
+/// Sends the HTTP, TCP and gRPC probes of Consul health checks. Only a response's status is used; its body is never
+/// stored.
 struct CheckProbe: Sendable {
     func ask(_ question: CheckQuestion) async -> CheckOutcome {
         switch question.kind {

@@ -3,7 +3,7 @@ import Catalogs
 import DNSServer
 import RegistryStore
 
-/// Sources of services that do not register themselves.
+/// Builds the sources, which discover services that do not register themselves.
 extension Composition {
     func makeCatalogs(
         _ registry: Registry, writer: any RegistryWriter, _ gossip: GossipService?, _ view: DNSView
@@ -23,8 +23,8 @@ extension Composition {
     }
 }
 
-/// What sources are made of. Each kind is made by a function in its own file, which returns nil where no setting asks
-/// for it.
+/// Creates sources from the settings. Each kind has a method in its own file, which returns nil if that source is not
+/// configured.
 struct SourceMaker {
     let settings: ServeSettings
     let logs: LogFactory
@@ -43,9 +43,9 @@ struct SourceMaker {
             if let gossip {
                 members = { gossip.sharers(of: name, hasSource: $0) }
             } else if settings.store.account.isExternal {
-                // Nodes with one store elsewhere know nothing of each other. Each says for itself what it sees, and
-                // what one of them sees stays: with one name for all, who has the older list would undo what others
-                // wrote.
+                // Nodes that share an external store do not know about each other, so each owns its own copy of the
+                // instances, and an instance stays while any node sees it. With a single shared owner, a node with an
+                // older listing would undo the writes of the others.
                 rules.scope = .node
                 rules.sharesStore = true
             }

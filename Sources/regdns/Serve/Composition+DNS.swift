@@ -4,7 +4,7 @@ import DNSWire
 import NIOCore
 import RegistryStore
 
-/// The DNS side, from the settings.
+/// Builds the DNS server from the settings.
 extension Composition {
     func makeDNS(
         _ registry: Registry, _ forwarding: ForwardingPart, _ taps: [QueryTap]
@@ -35,9 +35,9 @@ extension Composition {
         }
     }
 
-    /// Opens its sockets.
+    /// Opens the DNS server's sockets.
     ///
-    /// - Returns: their addresses with real ports.
+    /// - Returns: The bound addresses, with the actual port numbers.
     func bind(_ dns: DNSServerService) async throws(UserError) -> [String] {
         do {
             let addresses = try await dns.bind().map(SocketEndpoint.text(of:))
@@ -57,7 +57,7 @@ extension Composition {
 }
 
 extension ViewConfiguration {
-    /// What the settings say of answers, but for Consul's names.
+    /// Creates the view configuration from the settings, except for the Consul domain.
     init(_ settings: ServeSettings) {
         self.init(settings.tenants.own, others: settings.tenants.others)
         hostmaster = settings.hostmaster
@@ -72,7 +72,7 @@ extension ViewConfiguration {
 }
 
 extension ServeSettings {
-    /// Who may have names of others forwarded.
+    /// The client networks whose queries for external names may be forwarded.
     var recursionClients: [ClientNetwork] {
         allowRecursion?.compactMap { ClientNetwork(octets: $0.octets, prefixLength: $0.prefixLength) }
             ?? ClientNetwork.ofPrivateUse

@@ -5,7 +5,7 @@ import NIOCore
 import NIOPosix
 import RegistryStore
 
-/// The etcd door.
+/// Builds the etcd API.
 extension Composition {
     func makeEtcd(
         _ registry: Registry, _ store: ExternalStoreService?, _ data: DataService?, mark: UInt8?,
@@ -48,7 +48,9 @@ extension Composition {
         }
     }
 
-    /// The event loops of the etcd port: few, for writers wait for each other at the registry's lock, and two loops
-    /// that write all the time spend an eighth of their time on that. They live as long as the process.
+    /// The event loops of the etcd port, which live as long as the process.
+    ///
+    /// There are few of them because writers contend for the registry's lock: two loops that write constantly spend an
+    /// eighth of their time waiting for it.
     private static let etcdLoops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount / 4))
 }

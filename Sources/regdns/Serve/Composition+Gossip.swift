@@ -2,9 +2,9 @@ import DNSServer
 import RegistryStore
 import Replication
 
-/// This node in a cluster of nodes that gossip.
+/// Builds the gossip and replication services of a cluster node.
 extension Composition {
-    /// Nil when the node is alone.
+    /// Returns nil for a standalone node.
     func makeGossip(_ registry: Registry, _ view: DNSView) async throws(UserError) -> GossipService? {
         guard let choice = settings.gossip else { return nil }
         let logger = logs.logger("replication")
@@ -16,7 +16,7 @@ extension Composition {
             registry: registry, clock: clock,
             sync: SyncStreams(registry: registry, node: settings.node, environment: environment), logger: logger,
             vouch: { view.vouch(until: $0) })
-        // Until it has what the others have, there is no telling which names exist.
+        // Until the node has synchronised with its peers, it cannot know which names exist.
         view.setHasContent(replication.notReady == nil)
         let gossip = try await GossipService.start(
             GossipService.Needs(

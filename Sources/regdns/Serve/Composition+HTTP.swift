@@ -8,11 +8,11 @@ import HTTPAdmin
 import HTTPServer
 import RegistryStore
 
-/// The HTTP port and its doors.
+/// Builds the HTTP listener and its APIs.
 extension Composition {
     /// - Parameters:
-    ///   - writer: where writes over HTTP go.
-    ///   - whenListening: told the addresses with their real ports.
+    ///   - writer: Applies the writes made through the HTTP APIs.
+    ///   - whenListening: Called with the bound addresses, including the actual port numbers.
     func makeHTTP(
         _ registry: Registry, writer: any RegistryWriter, _ dns: DNSServerService, _ etcd: EtcdTenants,
         _ gossip: GossipService?, _ access: AccessControl, _ consul: ConsulPart,
@@ -72,7 +72,7 @@ extension Composition {
             feed: EventFeed(registry: registry, counters: counters, names: names), names: names)
     }
 
-    /// - Parameter routes: what the API answers.
+    /// - Parameter routes: The API routes, which the dashboard calls in-process.
     private func makeDashboard(
         _ registry: Registry, _ view: DNSView, _ rate: QueryRate, _ revisions: RevisionWatch,
         _ wide: WideKeyspace?, over routes: RouteTable<HTTPServer.Operation>

@@ -4,9 +4,9 @@ import EtcdStore
 import RedisStore
 import RegistryStore
 
-/// Stores elsewhere, each with its factory.
+/// Builds the connection to an external store.
 extension Composition {
-    /// What the settings name; nil when the registry of this process is the store.
+    /// Returns the configured external store, or nil if the in-process registry is the store.
     func makeStore(_ registry: Registry, _ view: DNSView) -> ExternalStoreService? {
         let connection: StoreConnection
         switch settings.store {
@@ -34,8 +34,10 @@ extension Composition {
                 wide: makeWide(cluster, registry)))
     }
 
-    /// Nil where the cluster asks who calls: v2 clients are not asked here, and this node's rights are lent to nobody
-    /// beyond the names.
+    /// Creates the mirror of the etcd keys outside the path prefix, for etcd v2 clients.
+    ///
+    /// Returns nil if the cluster requires credentials. This node does not authenticate v2 clients against the cluster,
+    /// so it must not lend them its own access to keys outside the prefix.
     private func makeWide(_ cluster: EtcdCluster, _ registry: Registry) -> WideKeyspace? {
         guard cluster.credentials == nil else { return nil }
         let prefix = registry.layout.prefixBytes

@@ -7,31 +7,32 @@ import Persistence
 import RegistryStore
 import UnixSignals
 
-/// The server: all parts built from the settings, wired together, and run until it is told to stop.
+/// The composition root: builds all server components from the settings, wires them together and runs them until
+/// shutdown.
 ///
-/// `run` makes first what others need at hand, so that whatever is wrong with the settings or in the way of a socket
-/// ends the start. Then it adds the parts to `parts`, which runs them and speaks for them.
+/// `run` first creates the components and opens their sockets, so that an invalid setting or an unavailable port aborts
+/// startup. It then adds them to `parts`, which runs them and aggregates their status.
 struct Composition: Sendable {
     let settings: ServeSettings
     let logs: LogFactory
-    /// SIGHUP since the start of the process.
+    /// The SIGHUP signals received since the process started.
     let hangups: UnixSignalsSequence
-    /// Who has started the process, and hears how the server is.
+    /// The service manager, such as systemd, that started the process and receives its status notifications.
     let manager: ServiceManager
     let inForce: SettingsInForce
     let leases: LeasePolicy
     let listeners: Listeners
     let parts: ServerParts
-    /// Of all ports of the HTTP dialects.
+    /// Shared by all HTTP listeners.
     let httpCounters = HTTPCounters()
-    /// Nil: requests have no traces.
+    /// Nil if tracing is disabled.
     let traces: TraceExporter?
     let clock = RegistryClock.system
 
-    /// How long requests under way may take after the lame duck time.
+    /// How long in-flight requests may take to finish after the lame duck period.
     private static let drainTime: Duration = .seconds(15)
 
-    /// - Parameter read: reads all settings again, as at the start: see `SettingsInForce`.
+    /// - Parameter read: Reads all settings again, as at startup. See `SettingsInForce`.
     init(
         _ settings: SettingsInForce.Settings, logs: LogFactory, hangups: UnixSignalsSequence, manager: ServiceManager,
         read: @escaping @Sendable () async throws(UserError) -> SettingsInForce.Settings?
@@ -49,14 +50,16 @@ struct Composition: Sendable {
         listeners = Listeners(socketsMax: ForwardingPart.socketsMax, logger: logs.loggerForEventLoops("listeners"))
     }
 
-    /// The event loops of the HTTP listeners and of the watch over all others. Nothing on them waits for a lock, so
-    /// that a server that hangs can still say so. Requests are answered by tasks: a few loops carry them all.
+    /// The event loops of the HTTP listeners and the hang monitor.
+    ///
+    /// Nothing on these loops waits for a lock, so a deadlocked server can still report its state. Requests are handled
+    /// in tasks, so a few loops are enough.
     static let operatorLoops = MultiThreadedEventLoopGroup(numberOfThreads: max(1, System.coreCount / 4))
 
     func run() async throws {
         let log = logs.logger("main")
         for warning in settings.warnings { log.warning("\(warning)") }
-        // On it nothing waits for a lock, so that what hangs shows there, and the watch itself does not.
+        // Nothing on this loop waits for a lock, so the monitor keeps running when other components hang.
         let watchLoop = Self.operatorLoops.next()
         manager.follow(on: watchLoop) { [parts] in parts.notAlive.isEmpty }
 
@@ -95,14 +98,14 @@ struct Composition: Sendable {
             announcement.listening()
         }
 
-        // In the order of the start. At the end each part is stopped when all below it have ended.
+        // Parts start in this order and stop in reverse: each stops after all those below it have finished.
         parts.add(listeners)
         parts.add(manager.isThere ? ManagerReport(manager: manager, parts: parts) : nil)
         parts.add(inForce)
         parts.add(RegistryRules(registry: registry, leases: leases))
-        // What the others still write is kept.
+        // Stops late, so that the final writes of other parts are persisted.
         parts.add(data)
-        // Behind all doors: the other nodes hear that this one goes when it answers nobody any more.
+        // Stops after all APIs, so that peers are notified of the departure once this node has stopped serving.
         parts.add(gossip ?? LoneNode())
         parts.add(gossip?.replicationDoor)
         parts.add(gossip == nil ? nil : discards)
@@ -135,7 +138,7 @@ struct Composition: Sendable {
         parts.add(DNSPart(server: dns, addresses: dnsAddresses, store: store))
         parts.add(LameDuck(time: settings.lameDuck, readiness: parts.readiness, logger: log))
 
-        // The group tells each step at info; people want to know of its trouble only.
+        // `ServiceGroup` logs every step at info level, but only its warnings and errors are of interest.
         var quiet = logs.logger("lifecycle")
         quiet.logLevel = max(quiet.logLevel, .warning)
         try await parts.run(until: [.sigterm, .sigint], drainTime: Self.drainTime, logger: quiet) { [manager] in
@@ -144,7 +147,7 @@ struct Composition: Sendable {
         log.info("stopped")
     }
 
-    // MARK: Parts
+    // MARK: Components
 
     private func makeRegistry() -> Registry {
         var limits = RegistryLimits()
@@ -163,7 +166,7 @@ struct Composition: Sendable {
 }
 
 extension Duration {
-    /// Whole milliseconds, cut.
+    /// The duration in milliseconds, truncated.
     var wholeMilliseconds: Int64 {
         let (seconds, attoseconds) = components
         return seconds &* 1_000 &+ attoseconds / 1_000_000_000_000_000

@@ -8,7 +8,7 @@ import RegistryStore
 import Replication
 import ServiceLifecycle
 
-/// Consul's API, and what it needs to go on between requests.
+/// The Consul API and its background work: running health checks and tracking their status.
 struct ConsulPart: Service, ServerPart {
     let door: ConsulDoor
     private let logger: Logger
@@ -26,7 +26,7 @@ struct ConsulPart: Service, ServerPart {
             registry: registry, writer: writer, agent: settings.consulAgent, manners: Amalgam8Manners(clock: clock),
             looksAtTokens: !settings.access.isOpen, decidesAlone: settings.gossip == nil, checkSigner: signer
         ) {
-            // A node that has left its cluster knows of no others.
+            // A node that has left its cluster has no view, and therefore no round-trip times.
             let trips = (try? await gossip?.node.view())?.roundTrips ?? [:]
             return Dictionary(trips.map { (String(decoding: $0.key.octets, as: UTF8.self), $0.value) }) { min($0, $1) }
         }
@@ -73,13 +73,15 @@ struct ConsulPart: Service, ServerPart {
 }
 
 extension ServeSettings {
-    /// What this node is to Consul's clients.
+    /// How this node presents itself as a Consul agent.
     var consulAgent: ConsulAgent {
         ConsulAgent(node: node, address: ownAddress, datacenter: consulDatacenter, version: Version.number, dnsTTL: ttl)
     }
 
-    /// Where services are that are registered here without an address: as other nodes are told, or where the HTTP port
-    /// listens; when that is everywhere, the first address of this machine that is not loopback.
+    /// The default address of services that register without one.
+    ///
+    /// This is the advertised gossip address, or else the HTTP listen address. If those are wildcards, it is the host's
+    /// first non-loopback IPv4 address.
     private var ownAddress: String {
         let advertised = gossip?.advertise.flatMap { SocketEndpoint.parse("\($0)") }
         let candidates = ([advertised].compactMap { $0 } + http).map(\.host)

@@ -3,13 +3,13 @@ import HTTPAdmin
 import HTTPServer
 import ServiceLifecycle
 
-/// The DNS, bound to its addresses. At the start, questions wait in the sockets until the store's content is there, for
-/// a short time.
+/// Runs the DNS server, whose sockets are already bound. At startup, queries wait briefly in the socket buffers for the
+/// external store to load.
 struct DNSPart: Service, ServerPart {
     let server: DNSServerService
-    /// With their real ports.
+    /// The bound addresses, with the actual port numbers.
     let addresses: [String]
-    /// Nil when the names are in this process.
+    /// Nil if there is no external store.
     let store: ExternalStoreService?
 
     func run() async throws {
@@ -17,8 +17,8 @@ struct DNSPart: Service, ServerPart {
         try await server.run()
     }
 
-    /// Whoever hears that the node is ready asks it at once. What fills the registry tells the DNS a moment after it is
-    /// ready itself.
+    /// The view is filled slightly after the store or replication reports ready. Clients query as soon as the node is
+    /// ready, so readiness must wait for the view too.
     var notReady: String? { server.view.isFilled ? nil : "dns: waiting for the registry to load" }
     var notAlive: [String] { server.lostSockets.filter(\.isAll).map { "DNS over UDP: \($0)" } }
     var signsOfLife: [LifeSign] { server.signsOfLife }

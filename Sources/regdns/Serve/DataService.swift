@@ -6,7 +6,8 @@ import Persistence
 import RegistryStore
 import ServiceLifecycle
 
-/// The registry on the disk: read at the start, written as long as the server runs, closed at the end.
+/// Persists the registry in the data directory: loads it at startup, writes changes while the server runs and closes it
+/// at shutdown.
 struct DataService: Service, ServerPart {
     let keeper: RegistryKeeper
     let start: RegistryKeeper.Start
@@ -14,7 +15,7 @@ struct DataService: Service, ServerPart {
     private let overruled: OverruledDataWatch
     private let logger: Logger
 
-    /// Reads the directory into the registry, which must be new.
+    /// Loads the data directory into `registry`, which must be empty.
     init(_ settings: DataSettings, registry: Registry, clock: RegistryClock, logger: Logger) throws(UserError) {
         do throws(DataDirectoryError) {
             let began = clock.monotonicMilliseconds()
@@ -34,7 +35,7 @@ struct DataService: Service, ServerPart {
         }
     }
 
-    /// Where keys of services lie.
+    /// Returns the path prefix and domain, which together determine the keys of services.
     private static func layout(of registry: Registry) -> String {
         String(decoding: registry.layout.prefixBytes, as: UTF8.self) + " " + registry.layout.domain.textWithoutFinalDot
     }
@@ -78,12 +79,12 @@ struct DataService: Service, ServerPart {
         }
     }
 
-    /// Takes writes for the registry, and answers them when they are kept.
+    /// Returns a writer whose calls complete once the write has been persisted.
     func writer(_ registry: Registry) -> any RegistryWriter {
         KeptWriter(registry: registry, durability: keeper)
     }
 
-    // MARK: Operation
+    // MARK: Status and metrics
 
     var facts: [Fact] {
         [

@@ -4,12 +4,12 @@ import HTTPServer
 import NIOCore
 import ServiceLifecycle
 
-/// The etcd door: it also serves the HTTP listener, its own listener may be off.
+/// The server component for the etcd API. The API is also served on the HTTP port, so its own listener is optional.
 struct EtcdDoor: ServerPart {
-    /// With the handler that also answers on the port.
+    /// The per-namespace handlers, including the one that serves the etcd port.
     let tenants: EtcdTenants
     let server: EtcdServer?
-    /// Nil: it speaks without.
+    /// Nil if the port does not use TLS.
     let tls: ListenerTLS?
 
     var service: (any Service)? { server }
@@ -33,7 +33,7 @@ struct EtcdDoor: ServerPart {
     private var addresses: [String] { server?.addresses.map(tls.shown) ?? [] }
 }
 
-/// Follows all keys of an etcd cluster while v2 clients need them.
+/// Mirrors all keys of an external etcd cluster for as long as v2 clients need them.
 struct WideFollowing: Service, ServerPart {
     let wide: WideKeyspace
 

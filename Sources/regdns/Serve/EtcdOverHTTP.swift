@@ -3,13 +3,14 @@ import HTTPServer
 import RegistryStore
 import Synchronization
 
-/// The etcd door on the HTTP port, beside the admin API: each request sees the keys of its own tenant.
+/// Serves the etcd API on the HTTP port, next to the HTTP API. Each request sees only the keys of its namespace.
 extension EtcdTenants {
-    /// - Parameter looksAtTokens: whether credentials decide whose keys a request sees.
+    /// - Parameter looksAtTokens: Whether the request's credentials select its namespace.
     func addRoutes(to routes: inout RouteTable<Operation>, looksAtTokens: Bool) {
         let manners = EtcdManners(looksAtTokens: looksAtTokens)
         let operation = Operation("Etcd", access: .tenant, manners: manners) { invocation in
-            // By a task, also what need not wait: on the event loops of this port nothing waits for the store.
+            // Always use a task, even for quick requests, because this port's event loops must never wait for the
+            // store.
             .whileThere { .success(await self.answer(to: invocation.call, of: invocation.namespace)) }
         }
         // The handler checks the initial load itself, because it knows which paths are keys.
@@ -18,9 +19,9 @@ extension EtcdTenants {
     }
 }
 
-/// What etcd's clients know of answers that the door does not give itself.
+/// Parses credentials, and formats the errors that the router generates, in the way etcd clients expect.
 private struct EtcdManners: DoorManners {
-    /// An etcd that knows no users looks at no credentials.
+    /// Whether credentials are checked. Like etcd with authentication disabled, an open server ignores them.
     let looksAtTokens: Bool
 
     func credentials(of call: HTTPCall, _ parameters: PathParameters) -> Credentials {
@@ -51,7 +52,7 @@ private struct EtcdManners: DoorManners {
     func complete(_ answer: inout HTTPAnswer, to call: HTTPCall) {}
 }
 
-/// Where the etcd port listens, once it does.
+/// The addresses of the etcd listener, which are set once it is bound.
 final class ListeningAddresses: Sendable {
     private let state = Mutex<[EtcdAddress]>([])
 

@@ -2,13 +2,14 @@ import EtcdAPI
 import RegistryStore
 import ServiceLifecycle
 
-/// Ends leases that ran out, and directories of the etcd door, five times a second: each time wakes three threads,
-/// which costs an idle server more than all the rest.
+/// Expires leases and etcd directories five times a second.
+///
+/// The interval is no shorter because each tick wakes three threads, which is most of an idle server's CPU use.
 struct ExpiryLoop: Service, ServerPart {
-    /// Nil when its leases end otherwise: in a cluster each by the node that counts it.
+    /// Nil in a cluster, where each lease is expired by its owner node.
     let registry: Registry?
     let directories: EtcdTenants
-    /// Of an external store.
+    /// The writer of the external store, if there is one.
     let writer: (any RegistryWriter)?
     var clock = RegistryClock.system
     static let pause: Duration = .milliseconds(200)
@@ -26,14 +27,15 @@ struct ExpiryLoop: Service, ServerPart {
     private func expire() async {
         var watch = StandstillWatch()
         while (try? await Task.sleep(for: Self.pause)) != nil {
-            // Many that end at once do so in parts, between which others get their turn.
+            // Expire large numbers of entries in batches, and yield in between.
             while !step(&watch), !Task.isCancelled { await Task.yield() }
         }
     }
 
-    /// Ends some of what is over by now. After a standstill nothing is: clients get time to renew.
+    /// Expires one batch of due leases and directories. After a process stall, deadlines are extended first so that
+    /// clients have time to renew.
     ///
-    /// - Returns: whether there is no more.
+    /// - Returns: Whether everything that was due has been expired.
     func step(_ watch: inout StandstillWatch) -> Bool {
         let now = clock.now
         if let pause = watch.look(now: now.monotonic) {

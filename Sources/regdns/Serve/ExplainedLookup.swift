@@ -5,15 +5,15 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// What the DNS answers and why, as the document that all doors show.
+/// Resolves a name and returns the DNS response, with an explanation, as a JSON document.
 struct ExplainedLookup: Sendable {
     let dns: DNSServerService
 
     /// - Parameters:
-    ///   - name: a domain name, or an address, which stands for its reverse name.
-    ///   - type: like `A` or `TYPE65`; without one it is `A`, for addresses `PTR`.
-    ///   - namespace: who asks.
-    ///   - client: the address that is asked from.
+    ///   - name: A domain name, or an IP address for a reverse lookup.
+    ///   - type: A record type such as `A` or `TYPE65`. The default is `A`, or `PTR` for an address.
+    ///   - namespace: The namespace of the client.
+    ///   - client: The source address to assume for the query.
     @Sendable
     func document(
         _ name: String, _ type: String?, _ namespace: Namespace, _ client: String?
@@ -55,7 +55,7 @@ struct ExplainedLookup: Sendable {
 }
 
 extension JSONValue {
-    /// Records as zone files write them.
+    /// Encodes records as a JSON array, with their data in zone file format.
     static func records(_ records: [ResourceRecord]) -> JSONValue {
         .array(
             records.map { record in

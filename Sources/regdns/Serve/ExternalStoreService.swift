@@ -5,14 +5,14 @@ import Logging
 import RegistryStore
 import ServiceLifecycle
 
-/// The store elsewhere whose copy this node is, whatever it is.
+/// Runs the connection to the external store (etcd or Redis) that this node mirrors, and reports its status.
 struct ExternalStoreService: Service, ServerPart {
     let connection: StoreConnection
-    /// What it is, for metrics.
+    /// The name of the store, used in the help text of metrics.
     private let noun: String
     private let view: DNSView
     private let logger: Logger
-    /// A key of settings that the start could not read, and the copy that will have it; nil when all is known.
+    /// The key of the shared settings, if they could not be read at startup, and the mirror in which they will appear.
     private let unreadSettings: (key: [UInt8], copy: Registry)?
 
     init(
@@ -47,8 +47,8 @@ struct ExternalStoreService: Service, ServerPart {
             metadata: ["key": "\(String(decoding: key, as: UTF8.self))"])
     }
 
-    /// As `waitUntilReady`, but not longer than a resolver's patience: names of other domains must be answered even
-    /// when the store is away at the start.
+    /// Like `waitUntilReady`, but gives up before a resolver would time out. External names must resolve even if the
+    /// store is unreachable at startup.
     func waitShortlyUntilReady() async {
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await waitUntilReady() }
@@ -58,15 +58,14 @@ struct ExternalStoreService: Service, ServerPart {
         }
     }
 
-    /// Without the store's content the node has nothing to answer from. Once it has it, it answers from what it heard
-    /// last.
+    /// The node is not ready until it has loaded the store. After that, it serves cached data during outages.
     var notReady: String? {
         let status = store.status
         if status.hasContent { return nil }
         return "store: not loaded yet from \(status.endpoint)" + (status.problem.map { ": \($0)" } ?? "")
     }
 
-    /// Reads the files of TLS again, for the connections that come.
+    /// Reloads the TLS files for future connections.
     func reload() async { connection.tls?.reload(logger) }
 
     var degradations: [OperationsDoor.Degradation] {

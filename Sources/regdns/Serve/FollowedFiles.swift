@@ -7,21 +7,21 @@ import ServiceLifecycle
 import Synchronization
 import TextFiles
 
-/// The files that something was read from. They tell when it is to be read again.
+/// Tracks the files that something was loaded from, to detect when it must be reloaded.
 struct FollowedFiles: Sendable {
     private struct Note: Sendable {
-        /// Nil: there was no file.
+        /// Nil if the file did not exist.
         let trace: FileTrace?
-        /// Of what was read; nil when it could not be.
+        /// The hash of the content, or nil if the file could not be read.
         var hash: UInt64?
         var octets = 0
     }
 
     private var notes: [String: Note] = [:]
 
-    /// Reads an ordinary file, or the one behind a link, and follows it from now on, also when it cannot be read.
+    /// Reads a regular file, following symbolic links, and tracks it from now on, even if reading fails.
     mutating func read(_ path: String, maxBytes: Int) throws(TextFile.ReadError) -> [UInt8] {
-        // Looked at before it is read: what is written meanwhile makes it another one.
+        // Record the metadata before reading, so that a concurrent write is detected as a change.
         notes[path] = Note(trace: FileTrace(path))
         let octets = try TextFile.read(path, maxBytes: maxBytes)
         notes[path]?.hash = FNV1a(octets).value
@@ -35,10 +35,10 @@ struct FollowedFiles: Sendable {
         try TextDecoder.decode(read(path, maxBytes: maxBytes), invalidBytes: .keep)
     }
 
-    /// Whether one of them came, went, was written to, or is another file now.
+    /// Whether any of the files has been created, deleted, modified or replaced.
     var haveChanged: Bool { notes.contains { path, note in FileTrace(path) != note.trace } }
 
-    /// The same files as they are now, when each can be read and holds what it held; nil otherwise.
+    /// Returns a copy with current file metadata if every file is readable and its content is unchanged, otherwise nil.
     func withSameContent(maxBytes: Int) -> FollowedFiles? {
         var now = FollowedFiles()
         for (path, note) in notes {
@@ -50,23 +50,23 @@ struct FollowedFiles: Sendable {
     }
 }
 
-/// Has files looked at every two seconds, and when told to, as long as the server runs.
+/// Polls files for changes every two seconds, and on request, while the server runs.
 ///
-/// That happens on a thread of its own that gives way to all others: to read a large file takes seconds.
+/// Polling uses a dedicated low-priority thread, because reading a large file can take seconds.
 final class FileFollower: Sendable {
     private static let pause: DispatchTimeInterval = .seconds(2)
     private static let shortPause: DispatchTimeInterval = .milliseconds(250)
-    /// How far the thread stands behind the others, as `nice` counts.
+    /// The `nice` value of the polling thread.
     private static let niceness: Int32 = 10
 
     private let wake = DispatchSemaphore(value: 0)
     private let wantsAll = Atomic<Bool>(false)
     private let isStopping = Atomic<Bool>(false)
 
-    /// Runs until the server is told to stop.
+    /// Polls until graceful shutdown.
     ///
-    /// - Parameter look: looks at the files; true asks for all of them to be read again, changed or not. Returns
-    ///   whether it wants to look again soon, as at files that somebody may be about to replace.
+    /// - Parameter look: Checks the files. If `all` is true, it must reload every file, changed or not. It returns
+    ///   whether to poll again soon, for example because a file is about to be replaced.
     func run(_ look: @escaping @Sendable (_ all: Bool) -> Bool) async throws {
         let thread = NIOThreadPool(numberOfThreads: 1)
         thread.start()
@@ -74,13 +74,13 @@ final class FileFollower: Sendable {
         defer {
             isStopping.store(true, ordering: .releasing)
             wake.signal()
-            // Nobody waits for a file that is just being read.
+            // Do not delay shutdown for a read that is in progress.
             thread.shutdownGracefully { _ in }
         }
         try await gracefulShutdown()
     }
 
-    /// Has the files looked at now, or all of them read again.
+    /// Triggers a poll immediately. If `all` is true, every file is reloaded.
     func lookNow(all: Bool) {
         if all { wantsAll.store(true, ordering: .releasing) }
         wake.signal()

@@ -5,20 +5,20 @@ import Logging
 import NIOPosix
 import ServiceLifecycle
 
-/// Names that are not ours: who is asked for them; made from the settings.
+/// The server component that forwards queries for external names to upstream servers.
 struct ForwardingPart: ServerPart {
     let forwarder: Forwarder
-    /// Whom the forwarder asks.
+    /// Supplies the forwarder's upstream servers.
     let source: ForwardingSource
-    /// Whether the servers are those of the machine, which nobody chose for regdns.
+    /// Whether the upstreams come from the host's resolv.conf, and were not configured for regdns.
     private let isOfMachine: Bool
 
-    /// Sockets for questions to the forwarders, one for each that is under way.
+    /// The maximum number of forwarded queries in flight. Each uses its own socket.
     static var socketsMax: Int { ProcessLimits.shareOfOpenFiles(most: 512) }
 
-    /// Nobody is asked before `begin`.
+    /// The forwarder has no upstreams until `begin` is called.
     ///
-    /// - Parameter taps: what is told of all that is asked.
+    /// - Parameter taps: Observers of every forwarded query.
     init(_ settings: ServeSettings, taps: [QueryTap], log: Logger) {
         var configuration = Self.configuration(settings)
         configuration.taps = taps
@@ -53,7 +53,8 @@ struct ForwardingPart: ServerPart {
     }
 
     func begin() throws(UserError) {
-        // The machine's own file may be mended later; one that was asked for is an error of the configuration.
+        // An unreadable system resolv.conf may be fixed later, but an unreadable file in `--forward` is a configuration
+        // error.
         if isOfMachine { source.reload(isSure: true) } else { try source.load() }
     }
 

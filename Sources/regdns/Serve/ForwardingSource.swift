@@ -6,15 +6,15 @@ import ServiceLifecycle
 import Synchronization
 import TextFiles
 
-/// Whom the forwarder asks: the servers of `--forward`, or those that a file in resolv.conf's format names, but never
-/// this server itself. Looked at every two seconds and when told to, since networks change.
+/// Supplies the forwarder's upstream servers, from `--forward` or from a resolv.conf file, excluding this server
+/// itself.
 ///
-/// A file that does not exist names no servers, as for every resolver; while one cannot be read, its last servers are
-/// asked on.
+/// The file is checked every two seconds and on reload, because networks change. As with other resolvers, a missing
+/// file means no servers. While the file exists but is unreadable, the previous servers stay in use.
 final class ForwardingSource: Service {
     private struct State {
         var upstreams: Upstreams?
-        /// Whether the file named no servers when it was looked at last.
+        /// Whether the file listed no servers at the last check.
         var wasEmpty = false
         /// Why the file could not be read.
         var problem: UserError?
@@ -22,7 +22,7 @@ final class ForwardingSource: Service {
     }
 
     private static let pause: Duration = .seconds(2)
-    /// Octets of a file.
+    /// The maximum size of the file, in bytes.
     private static let fileMax = 1 << 20
 
     private let forwarder: Forwarder
@@ -41,7 +41,7 @@ final class ForwardingSource: Service {
         }
     }
 
-    /// Has those asked whom other settings name, once the step is done.
+    /// Validates new settings and returns a step that switches to their upstream servers.
     func prepare(_ settings: ServeSettings) throws(UserError) -> SettingChange.Step {
         _ = try Self.named(by: settings)
         return {
@@ -50,7 +50,7 @@ final class ForwardingSource: Service {
         }
     }
 
-    /// Why other names cannot be forwarded as the settings say; nil when they can.
+    /// The reason why forwarding does not work as configured, or nil if it does.
     var trouble: String? {
         state.withLock { state in
             if let problem = state.problem { return "\(problem.what): \(problem.why)" }
@@ -59,9 +59,10 @@ final class ForwardingSource: Service {
         }
     }
 
-    /// Looks again. What is wrong is logged once.
+    /// Reloads the upstream servers. Each new error is logged once.
     ///
-    /// - Parameter isSure: whether a file without servers is believed at once. It may be one that is being written.
+    /// - Parameter isSure: Whether to accept a file without servers immediately. Otherwise it must be seen twice,
+    ///   because it may be only partly written.
     func reload(isSure: Bool) {
         var problem: UserError?
         do throws(UserError) {
@@ -78,12 +79,12 @@ final class ForwardingSource: Service {
         }
     }
 
-    /// Has the servers asked that are named now.
+    /// Reads the configured upstream servers and passes them to the forwarder if they have changed.
     func load(isSure: Bool = true) throws(UserError) {
         let settings = state.withLock { $0.settings }
         guard let (wanted, file) = try Self.named(by: settings) else { return }
         var upstreams = wanted
-        // A listener on port 0 gets a port that no server in a setting has.
+        // A listener on port 0 needs no special handling, because no configured upstream has its ephemeral port.
         upstreams.servers = Forwarder.excluding(
             wanted.servers, listeners: settings.dns.compactMap(\.socketAddress))
         let isEmpty = file?.nameservers.isEmpty ?? false
@@ -108,7 +109,7 @@ final class ForwardingSource: Service {
         return warnings
     }
 
-    /// Everybody whom the settings name, and the file that they stand in; nil when nothing is forwarded.
+    /// Returns the configured upstreams and the file that they came from, if any. Returns nil if forwarding is off.
     private static func named(by settings: ServeSettings) throws(UserError) -> (Upstreams, ResolvConf?)? {
         let policy = settings.forwardPolicy.flatMap(ForwardPolicy.init)
         switch settings.forward {
@@ -151,11 +152,12 @@ final class ForwardingSource: Service {
             metadata: ["servers": "\(upstreams.servers.map(SocketEndpoint.text).joined(separator: " "))"])
     }
 
-    /// Servers that know other names, for looking up members: the forwarders, or the machine's.
+    /// Returns the DNS servers used to resolve the names of cluster members: the upstreams, or the host's resolvers if
+    /// forwarding is off.
     static func resolvers(_ settings: ServeSettings) -> [SocketAddress] {
         switch settings.forward {
         case .servers(let servers): return servers.compactMap(\.socketAddress)
-        // A machine without the file has its other ways to resolve hosts.
+        // If the file is unreadable, the system resolver can still look up hosts.
         case .file(let path): return ResolvConf.parse((try? text(of: path)) ?? "").nameservers
         case .off: return ResolvConf.parse((try? text(of: ServeSettings.resolverFile)) ?? "").nameservers
         }

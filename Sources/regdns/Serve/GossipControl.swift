@@ -4,7 +4,7 @@ import Memberlist
 import RegistryStore
 import Replication
 
-/// What the data part answers to the cluster door.
+/// The replication operations behind the cluster API.
 protocol ReplicationControl: Sendable {
     func sync() async throws(ClusterError) -> ClusterSync
     func verify() async throws(ClusterError) -> ClusterVerification
@@ -12,7 +12,7 @@ protocol ReplicationControl: Sendable {
     func preserve(_ isOn: Bool) async throws(ClusterError)
 }
 
-/// The cluster as its door sees it.
+/// Implements the cluster API on top of the gossip node.
 struct GossipControl: ClusterControl {
     let service: GossipService
     let data: any ReplicationControl
@@ -35,7 +35,7 @@ struct GossipControl: ClusterControl {
     func join(_ addresses: [String]) async throws(ClusterError) -> ClusterJoin {
         var targets: [GossipAddress] = []
         for text in addresses {
-            // What is no address and what has none are one to who asks.
+            // An invalid address and one that does not resolve produce the same error.
             let found = try? await service.lookup.addresses(of: try Seed(text))
             guard let found, !found.isEmpty else {
                 throw .invalid(
@@ -87,7 +87,8 @@ struct GossipControl: ClusterControl {
         return ClusterKeys(keys: keys, epoch: chain.epoch, loss: service.keyKeeper.loss(of: chain))
     }
 
-    /// Each step waits for the one before to be done everywhere, or members would not understand each other.
+    /// Each rotation step is refused until all members have completed the previous one. Otherwise they could not
+    /// decrypt each other's gossip.
     func changeKeys(_ change: ClusterKeyChange) async throws(ClusterError) {
         guard service.keyKeeper.begin() else {
             throw .unavailable("another gossip key change is in progress; try again in a few seconds")
@@ -141,7 +142,7 @@ struct GossipControl: ClusterControl {
         return .key(key)
     }
 
-    // MARK: Data
+    // MARK: Replication
 
     func sync() async throws(ClusterError) -> ClusterSync {
         var sync = try await data.sync()
@@ -154,7 +155,7 @@ struct GossipControl: ClusterControl {
     func preserves() async throws(ClusterError) -> Bool { try await data.preserves() }
     func preserve(_ isOn: Bool) async throws(ClusterError) { try await data.preserve(isOn) }
 
-    // MARK: The node
+    // MARK: Gossip node
 
     private func view() async throws(ClusterError) -> GossipView {
         try await ask { node throws(GossipNodeError) in try await node.view() }
@@ -168,7 +169,7 @@ struct GossipControl: ClusterControl {
 }
 
 extension GossipNode {
-    /// Asks it, with its errors in the words of the cluster door.
+    /// Runs an operation on the node and converts its errors to `ClusterError`.
     func ask<Value: Sendable>(
         _ question: (GossipNode) async throws(GossipNodeError) -> Value
     ) async throws(ClusterError) -> Value {
@@ -193,8 +194,8 @@ extension ClusterError {
 
 extension ClusterMember {
     /// - Parameters:
-    ///   - now: on the clock of `Member.since`.
-    ///   - unixNow: the same moment, since 1970.
+    ///   - now: The current time on the clock of `Member.since`.
+    ///   - unixNow: The same instant as Unix time.
     init(_ member: Member, now: Milliseconds, unixNow: Milliseconds) {
         let state: State =
             switch member.state {
@@ -221,7 +222,7 @@ extension ClusterMember {
 }
 
 extension ClusterEvent {
-    /// Nil for what says nothing of the membership.
+    /// Returns nil for events that are not about membership.
     init?(_ event: GossipEvent, now: Milliseconds, unixNow: Milliseconds) {
         func of(_ name: String, _ member: Member, _ detail: String = "") -> ClusterEvent {
             ClusterEvent(

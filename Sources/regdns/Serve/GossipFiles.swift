@@ -2,27 +2,27 @@ import FoundationEssentials
 import Replication
 import TextFiles
 
-/// What a node of the gossip keeps in the data directory.
+/// The gossip state that a node persists in its data directory.
 struct GossipFiles: Sendable {
     private let directory: String
 
-    /// Nil without a directory.
+    /// Returns nil if there is no data directory.
     init?(_ data: DataSettings?) {
         guard let data else { return nil }
         directory = data.directory
     }
 
-    /// Known peers.
+    /// The file of known peers.
     var candidates: CandidateFile { CandidateFile(path: directory + "/gossip-peers.json") }
 
-    /// Whether this node was in a cluster before.
+    /// Whether this node has been part of a cluster before.
     var knowsPeers: Bool { (try? candidates.read().isEmpty) == false }
 
     private var epochFile: String { directory + "/gossip-epoch" }
 
-    /// The number of the passphrase's key that was used last; nil when none was kept.
+    /// Returns the saved key epoch, which selects the key derived from the passphrase, or nil if none was saved.
     ///
-    /// - Throws: for a file that holds something else.
+    /// - Throws: If the file does not contain a number.
     func epoch() throws(UserError) -> UInt32? {
         guard FileManager.default.fileExists(atPath: epochFile) else { return nil }
         do {

@@ -4,14 +4,16 @@ import Memberlist
 import Replication
 import Synchronization
 
-/// Keeps the keys in use and the key file alike: what is changed over HTTP is written to the file, what the file has at
-/// SIGHUP is used. One change at a time.
+/// Keeps the active gossip keys and the key file in sync.
+///
+/// Changes made through the HTTP API are written to the file, and changes to the file are applied on SIGHUP. Only one
+/// change runs at a time.
 final class GossipKeyKeeper: Sendable {
     private struct State {
-        /// Of the key file, as it was read or written last.
+        /// The keys in the file when it was last read or written.
         var fileKeys: [GossipKey]
         var isBusy = false
-        /// Why the key file was not used when it was read last.
+        /// The reason why the last reload of the key file failed.
         var problem: String?
     }
 
@@ -23,11 +25,11 @@ final class GossipKeyKeeper: Sendable {
         state = Mutex(State(fileKeys: settings.fromFile))
     }
 
-    // MARK: Turns
+    // MARK: Locking
 
-    /// Takes the turn to change keys; `end` gives it back.
+    /// Tries to acquire the lock for changing keys. `end` releases it.
     ///
-    /// - Returns: false while somebody else has it.
+    /// - Returns: False if another change is in progress.
     func begin() -> Bool {
         state.withLock { state in
             defer { state.isBusy = true }
@@ -37,11 +39,11 @@ final class GossipKeyKeeper: Sendable {
 
     func end() { state.withLock { $0.isBusy = false } }
 
-    // MARK: Keeping
+    // MARK: Persistence
 
-    /// Writes the keys of a chain to the file, before they are used. Does nothing without a file.
+    /// Writes the keys of `chain` to the key file, if there is one. Call this before activating them.
     ///
-    /// - Throws: why that cannot be; then the keys must not change either.
+    /// - Throws: If they cannot be saved. The active keys must then stay unchanged.
     func keep(_ chain: KeyChain) throws(UserError) {
         guard let file = settings.file else { return }
         let known = state.withLock { $0.fileKeys }
@@ -56,7 +58,7 @@ final class GossipKeyKeeper: Sendable {
         state.withLock { $0.fileKeys = wanted }
     }
 
-    /// What a restart would forget of the keys in use, and what to do; nil for nothing.
+    /// Returns a warning, with a remedy, if a restart would not restore the active keys.
     func loss(of chain: KeyChain) -> String? {
         let fileKeys = state.withLock { $0.fileKeys }
         let kept = settings.given + fileKeys
@@ -74,9 +76,9 @@ final class GossipKeyKeeper: Sendable {
         }
     }
 
-    /// What the file asks for since it was read or written last; nothing when it is as it was. `took` when it is done.
+    /// Returns the changes made to the key file since it was last read or written. Call `took` after applying them.
     ///
-    /// - Throws: for a file that is broken.
+    /// - Throws: If the file is invalid.
     func news() throws(UserError) -> (changes: [KeyChain.Change], keys: [GossipKey]) {
         guard let file = settings.file else { return ([], []) }
         let new = try file.read().keys
@@ -85,7 +87,7 @@ final class GossipKeyKeeper: Sendable {
 
     func took(_ keys: [GossipKey]) { state.withLock { $0.fileKeys = keys } }
 
-    /// Why the key file was not used when it was read last; nil when it was.
+    /// The reason why the last reload of the key file failed, or nil if it succeeded.
     var problem: String? {
         get { state.withLock { $0.problem } }
         set { state.withLock { $0.problem = newValue } }
@@ -93,14 +95,14 @@ final class GossipKeyKeeper: Sendable {
 }
 
 extension KeyChain {
-    /// Those that are no passphrase's, in order.
+    /// The explicit keys in order, excluding those derived from a passphrase.
     var plainKeys: [GossipKey] {
         sources.compactMap { if case .key(let key) = $0 { key } else { nil } }
     }
 }
 
 extension GossipService {
-    /// One step of a rotation by hand: into the file first, then into use.
+    /// Performs one step of a manual key rotation: saves it to the key file and then activates it.
     func change(_ change: KeyChain.Change) async throws(ClusterError) {
         var chain = try await node.ask { node throws(GossipNodeError) in try await node.keys() }
         do throws(KeyRingError) {
@@ -121,7 +123,7 @@ extension GossipService {
             ])
     }
 
-    /// Reads the key file again. One that is as it was changes nothing; one that is broken changes nothing either.
+    /// Reloads the key file. If the file is unchanged or invalid, the active keys stay as they are.
     func reloadKeys() async {
         while !keyKeeper.begin() {
             guard (try? await Task.sleep(for: .milliseconds(20))) != nil else { return }

@@ -3,7 +3,7 @@ import HTTPServer
 import Memberlist
 import Replication
 
-/// The figures of the gossip as Prometheus families.
+/// Converts gossip statistics to Prometheus metric families.
 enum GossipMetrics {
     static func families(_ view: GossipView) -> [MetricFamily] {
         members(view) + traffic(view.transport) + drops(view.core, view.transport) + protocolCounts(view.core)

@@ -1,7 +1,7 @@
 import HTTPAdmin
 import Synchronization
 
-/// Whether this node is in its cluster. It leaves and comes back on request, one after the other.
+/// Tracks whether this node is a member of its cluster, and serialises requests to leave and rejoin.
 final class GossipPresence: Sendable {
     enum Phase: Hashable, Sendable {
         case here
@@ -12,11 +12,11 @@ final class GossipPresence: Sendable {
 
     private struct State {
         var phase = Phase.here
-        /// Ends what lasts as long as the node is there.
+        /// Finishes the stream of the current membership period.
         var stay: AsyncStream<Void>.Continuation?
     }
 
-    /// One for each time that the node is there; each ends when it leaves.
+    /// Yields one stream for each period of membership. That stream finishes when the node starts to leave.
     let stays: AsyncStream<AsyncStream<Void>>
     private let newStays: AsyncStream<AsyncStream<Void>>.Continuation
     private let state = Mutex(State())
@@ -28,9 +28,9 @@ final class GossipPresence: Sendable {
 
     var phase: Phase { state.withLock { $0.phase } }
 
-    /// Takes the next step, which only one caller can.
+    /// Atomically changes the phase from `old` to `new`, so that only one of several concurrent callers succeeds.
     ///
-    /// - Throws: why it cannot be taken now.
+    /// - Throws: If the current phase is not `old`.
     func move(from old: Phase, to new: Phase) throws(ClusterError) {
         let (found, ended): (Phase, AsyncStream<Void>.Continuation?) = state.withLock { state in
             let found = state.phase

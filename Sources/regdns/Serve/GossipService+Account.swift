@@ -3,11 +3,12 @@ import HTTPServer
 import Memberlist
 import Replication
 
-/// What the node says of its cluster. The replication speaks for itself: `ReplicationDoor`.
+/// Reports the cluster's status and metrics. Replication has its own part, `ReplicationDoor`.
 extension GossipService: ServerPart {
     var endTime: Duration { Self.leaveTime }
 
-    /// What was there when this node came must be here, once: nodes that go later make nobody unready.
+    /// The node is ready once it has the data that existed when it joined. Later departures of other nodes do not make
+    /// it unready.
     var notReady: String? {
         let isInDoubt = names.isInDoubt(replication.nameClaim)
         return replication.notReady ?? (isInDoubt ? "gossip: checking whether another node is named \(node.name)" : nil)
@@ -18,7 +19,8 @@ extension GossipService: ServerPart {
         guard change.concerns(preserves, allowsSkew, ClusterSettings.size.spec), let choice = change.settings.gossip
         else { return nil }
         return { [self] in
-            // Operators may have switched it since the start: only the file's change counts.
+            // Operators may have toggled this through the API since startup, so override it only if the setting itself
+            // changed.
             if change.names.contains(preserves.name) {
                 replication.preserve(choice.preservation ? Preservation() : nil, on: node)
             }
@@ -27,7 +29,7 @@ extension GossipService: ServerPart {
         }
     }
 
-    /// Reads the key file again.
+    /// Reloads the gossip key file.
     func reload() async { await reloadKeys() }
 
     var facts: [Fact] {
@@ -69,7 +71,7 @@ extension GossipService: ServerPart {
     func add(to line: inout StartLine) { line.gossip = boundAddress }
 }
 
-/// In place of a cluster, for a node without one.
+/// Takes the place of `GossipService` on a standalone node.
 struct LoneNode: ServerPart {
     var facts: [Fact] { [(name: "gossip", value: "off")] }
 }

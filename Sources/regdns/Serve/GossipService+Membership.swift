@@ -4,9 +4,9 @@ import Logging
 import Memberlist
 import Replication
 
-/// Joining the cluster, leaving it, and coming back.
+/// Joining, leaving and rejoining the cluster.
 extension GossipService {
-    /// Looks for the others as long as the node is in the cluster.
+    /// Runs peer discovery whenever the node is a member of the cluster.
     func join() async {
         for await stay in presence.stays {
             await withTaskGroup(of: Void.self) { group in
@@ -18,7 +18,7 @@ extension GossipService {
         }
     }
 
-    /// Tells everybody that this node goes. It serves on, alone.
+    /// Announces that this node is leaving. The node continues to serve, standalone.
     func leave() async throws(ClusterError) {
         try presence.move(from: .here, to: .leaving)
         await goAway()
@@ -32,10 +32,10 @@ extension GossipService {
         replication.left(node)
     }
 
-    /// After a leave: a member again of the cluster that these addresses belong to, under a new incarnation. Others are
-    /// told that it is ready when it has taken over what they have.
+    /// After a leave, rejoins the cluster at `addresses` with a new incarnation. The node advertises that it is ready
+    /// once it has synchronised.
     ///
-    /// - Returns: those that answered; when there are none, the node has left as before.
+    /// - Returns: The addresses that responded. If none did, the node returns to the `left` phase.
     func comeBack(by addresses: [GossipAddress]) async throws(ClusterError) -> Set<GossipAddress> {
         try presence.move(from: .left, to: .returning)
         let joined: Set<GossipAddress>
@@ -57,7 +57,7 @@ extension GossipService {
             try presence.move(from: .returning, to: .left)
             return []
         }
-        // Before anybody hears of the join's end the node knows its peers, and is not ready.
+        // Before the join is reported as complete, the node must know its peers and report that it is not ready.
         await replication.returned(node)
         dns.setHasContent(notReady == nil)
         arriving.yield()
@@ -66,7 +66,7 @@ extension GossipService {
         return joined
     }
 
-    /// Another node may have taken the name meanwhile.
+    /// Returns the address of another node that took this node's name while it was away, if any.
     private func twinAfterJoin() async -> GossipAddress? {
         do throws(UserError) {
             try await judgeName()

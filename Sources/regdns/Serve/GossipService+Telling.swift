@@ -4,15 +4,15 @@ import Memberlist
 import RegistryStore
 import Replication
 
-/// What the others are told of this node, and what follows from what they tell: the passphrase's next key.
+/// Advertises this node's tags and reacts to those of its peers, for example by advancing the key epoch.
 extension GossipService {
-    /// HTTP listens; others are told the port.
+    /// Advertises the HTTP port once the listener is bound.
     func listening(_ http: [String]) {
         let port = http.first?.split(separator: ":").last.flatMap { Int($0) }
         ownTags.change { $0.adminPort = port }
     }
 
-    /// Tells the others the mark of this node's revisions.
+    /// Advertises this node's revision marker.
     func tell(_ mark: UInt8) async {
         ownTags.change { $0.revisionMark = mark }
         do {
@@ -22,8 +22,10 @@ extension GossipService {
         }
     }
 
-    /// The nodes that have a source now which all of them share; where none has it, those that follow it. Nobody while
-    /// this node is alone. The others are told of this one within a second.
+    /// Returns the nodes that currently have access to a shared source or, if none has, those that are configured with
+    /// it. The result is empty while this node is not in a cluster.
+    ///
+    /// Also advertises this node's own `hasSource`, which reaches peers within a second.
     func sharers(of source: String, hasSource: Bool) -> [String] {
         let short = GossipTags.short(source: source)
         ownTags.change { $0.sources[short] = hasSource }
@@ -41,7 +43,7 @@ extension GossipService {
         ownTags.change { $0.loadedSources[GossipTags.short(source: source)] = isLoaded }
     }
 
-    /// How far the other nodes are with the initial load of a shared source.
+    /// Returns the furthest state that any peer has reached in the initial load of a shared source.
     func peerLoadState(of source: String) -> InitialLoad.PeerState {
         guard presence.phase == .here, let view else { return .unread }
         let short = GossipTags.short(source: source)
@@ -56,7 +58,7 @@ extension GossipService {
 
     var isReady: Bool { readiness.isReady && notReady == nil }
 
-    /// Brings metadata up to date.
+    /// Refreshes this node's tags and gossips them if they have changed.
     func tellTags() async throws(GossipNodeError) {
         let chain = try await node.keys()
         ownTags.change { tags in
@@ -67,12 +69,13 @@ extension GossipService {
         try await node.update(meta: news.meta)
     }
 
-    /// Follows the others, and the date, to a passphrase's next key, and tells what changed here.
+    /// Advances to the next key epoch if a peer or the date requires it, and then advertises any changed tags.
     func follow(_ view: GossipView) async throws(GossipNodeError) {
         if view.keys.hasPassphrase, view.keys.epoch < .max {
             let next = view.keys.epoch + 1
             let due = choice.keys.followsDate ? GossipKeys.epoch(atUnix: clock.unixMilliseconds()) : 0
-            // One at a time: who is two behind opens nothing of the others and hears of it from nobody.
+            // Advance one epoch at a time. A node that is two epochs behind cannot decrypt its peers' gossip, so it
+            // would never catch up.
             if due >= next || peers(view).contains(where: { $0.tags.epoch == next }) {
                 try await advance(to: next)
             }
@@ -80,7 +83,7 @@ extension GossipService {
         try await tellTags()
     }
 
-    /// Uses the passphrase's key of this number, keeps it, and tells the others.
+    /// Switches to the passphrase-derived key for `epoch` and saves the epoch.
     func advance(to epoch: UInt32) async throws(GossipNodeError) {
         try await node.change(.advance(epoch: epoch))
         logger.notice("rotated the passphrase-derived gossip key", metadata: ["epoch": "\(epoch)"])
@@ -89,7 +92,8 @@ extension GossipService {
         } catch {
             logger.error("failed to save the gossip key epoch", metadata: ["epoch": "\(epoch)", "reason": "\(error)"])
         }
-        // The date's number is one that others open as long as it is one less.
+        // Without a data directory, a restart uses the epoch of the date. Peers accept that only if it is at most one
+        // behind.
         if files == nil, epoch > GossipKeys.epoch(atUnix: clock.unixMilliseconds()) &+ 1 {
             logger.warning(
                 "the key epoch will be lost on restart; use --data-dir, or restart with --gossip-epoch",

@@ -3,7 +3,7 @@ import Memberlist
 import Replication
 import Synchronization
 
-/// What is watched of the cluster: its events for the log, and once a second who is there.
+/// Logs membership events and samples the member list once a second.
 extension GossipService {
     func followEvents() async {
         let events: AsyncStream<GossipEvent>
@@ -31,12 +31,12 @@ extension GossipService {
         }
     }
 
-    /// False when the task is cancelled, or the node was shut down.
+    /// Sleeps until the next sample. Returns false if the task was cancelled or the node has shut down.
     private func pauseWatching() async -> Bool {
         let end = ContinuousClock.now + Self.pause
         while !ownTags.current.isReady, ContinuousClock.now < end {
             guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { return false }
-            // The others soon hear that this node is ready.
+            // Advertise readiness without waiting for the next sample.
             if isReady { return (try? await tellTags()) != nil }
         }
         return (try? await Task.sleep(until: end)) != nil
@@ -45,15 +45,15 @@ extension GossipService {
     func watchMembers() async {
         repeat {
             do {
-                // Before it is ready it may not have found them yet. Asked first: the view then has those that it
-                // found.
+                // A node that is not ready may not have found its peers yet. Read readiness first, so that the view
+                // includes the peers that it found.
                 let isReady = notReady == nil
                 let view = try await node.view()
                 sight.take(view)
                 if isReady { tellSize(view.members.count { !$0.state.isGone }) }
                 try await follow(view)
             } catch {
-                // The node was shut down, which ends this task, too.
+                // The node has shut down, so stop.
                 return
             }
         } while await pauseWatching()
@@ -72,31 +72,31 @@ extension GossipService {
         logger.warning("\(trouble.text)")
     }
 
-    /// Other nodes of regdns that are there.
+    /// Returns the other regdns members that are neither dead nor have left.
     func peers(_ view: GossipView) -> [(member: Member, tags: PeerTags)] {
         view.members.filter { $0.name != node.name && !$0.state.isGone }.map { ($0, PeerTags($0)) }
             .filter(\.1.isRegdns)
     }
 }
 
-/// What this node has seen of its cluster.
+/// The latest gossip view, and the cluster health that is derived from recent views.
 final class ClusterSight: Sendable {
     private struct State {
         var view: GossipView?
-        /// Packets and streams that no key opened, at the start or a minute ago, and at each look since.
+        /// The running total of undecryptable packets and streams, sampled with each view over the last minute.
         var undecryptable = [0]
         var size: SizeWatch
         var solitude: SolitudeWatch
     }
 
-    /// Views in a minute.
+    /// The number of samples in one minute.
     private static let window = 60
 
     private let state: Mutex<State>
 
     init(size: SizeWatch, solitude: SolitudeWatch) { state = Mutex(State(size: size, solitude: solitude)) }
 
-    /// Members that there should be.
+    /// The expected number of members.
     var wantedSize: Int {
         get { state.withLock { $0.size.wanted } }
         set { state.withLock { if $0.size.wanted != newValue { $0.size = SizeWatch(wanted: newValue) } } }
@@ -110,19 +110,19 @@ final class ClusterSight: Sendable {
         }
     }
 
-    /// Nil before the first look, a second after the start at the latest.
+    /// Nil until the first sample, at most a second after startup.
     var view: GossipView? { state.withLock { $0.view } }
 
-    /// Whether more came in the last minute that no key opens.
+    /// Whether any undecryptable gossip arrived in the last minute.
     var isUndecryptableRising: Bool {
         state.withLock { ($0.undecryptable.last ?? 0) > ($0.undecryptable.first ?? 0) }
     }
 
     var solitude: SolitudeWatch.Trouble? { state.withLock { $0.solitude.trouble } }
 
-    /// What is new about the cluster's size, with so many members present.
+    /// Records the number of members and returns a change in the cluster's size status, if there is one.
     func lookAtSize(_ present: Int) -> SizeWatch.News? { state.withLock { $0.size.look(present) } }
 
-    /// What is new and wrong about being alone.
+    /// Records the number of members and returns a newly detected problem with this node being alone, if there is one.
     func lookForOthers(_ present: Int) -> SolitudeWatch.Trouble? { state.withLock { $0.solitude.look(present) } }
 }

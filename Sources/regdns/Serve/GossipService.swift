@@ -6,19 +6,19 @@ import RegistryStore
 import Replication
 import ServiceLifecycle
 
-/// This node in its cluster: the gossip, and what finds the others.
+/// Runs this node's cluster membership: gossip, peer discovery and replication.
 final class GossipService: Service {
-    /// What it needs of the server.
+    /// The service's dependencies.
     struct Needs: Sendable {
         let choice: GossipChoice
-        /// Of the service manager.
+        /// The sockets passed in by the service manager.
         let sockets: GivenSockets
         let registry: Registry
-        /// Of that registry.
+        /// Replicates `registry`.
         let replication: ReplicationService
-        /// Answers for the registry once the node has what the others have.
+        /// The DNS view, which starts serving once the node has synchronised with its peers.
         let view: DNSView
-        /// Nil: nothing is kept over restarts.
+        /// Nil if nothing is persisted across restarts.
         let data: DataSettings?
         let lookup: NameLookup
         let readiness: Readiness
@@ -26,9 +26,9 @@ final class GossipService: Service {
         let logger: Logger
     }
 
-    /// How often the view is taken for metrics, and metadata are brought up to date.
+    /// How often the view is sampled for metrics and this node's tags are refreshed.
     static let pause: Duration = .seconds(1)
-    /// How long a leave may take.
+    /// The maximum time that leaving the cluster may take.
     static let leaveTime: Duration = .seconds(8)
 
     let node: GossipNode
@@ -46,15 +46,15 @@ final class GossipService: Service {
     let ownTags: OwnTags
     let sight: ClusterSight
     let presence = GossipPresence()
-    /// One for each time that the node has to become ready.
+    /// Yields whenever the node must become ready: at startup and after each rejoin.
     let (arrivals, arriving) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    // MARK: Start
+    // MARK: Startup
 
-    /// Reads the keys and binds the sockets. Nobody is called before `run`.
+    /// Loads the keys and binds the sockets. No peer is contacted until `run`.
     static func start(_ needs: Needs) async throws(UserError) -> GossipService {
-        // What others tell before this node has its mark gets revisions that clients can go on from, too. Those of a
-        // registry that was kept go on.
+        // Changes replicated before this node has chosen its revision marker also need revisions that clients can
+        // resume from. A persisted registry continues its existing sequence.
         if needs.data == nil { needs.registry.beginRevisions(at: needs.clock.unixMilliseconds(), mark: 0) }
         let files = GossipFiles(needs.data)
         var chain = try await needs.choice.keys.chain(unixMilliseconds: needs.clock.unixMilliseconds())
@@ -97,17 +97,17 @@ final class GossipService: Service {
             clock: needs.clock.monotonicMilliseconds, wallClock: needs.clock.unixMilliseconds, logger: needs.logger)
     }
 
-    /// Where it listens, for the start line.
+    /// The bound address, for the startup log line.
     var boundAddress: String { "\(node.bound)" }
 
-    // MARK: Run
+    // MARK: Running
 
     func run() async throws {
         arriving.yield()
         do {
             try await serve()
         } catch {
-            // A leave would be taken for that of the other node.
+            // Shut down without leaving. After a name conflict, peers would attribute the leave to the other node.
             await node.shutdown()
             throw error
         }
@@ -132,7 +132,7 @@ final class GossipService: Service {
         }
     }
 
-    /// Answers for the registry once the node is ready.
+    /// Lets the DNS server answer from the registry each time the node becomes ready.
     private func openDNS() async {
         for await _ in arrivals {
             dns.setHasContent(notReady == nil)
@@ -143,9 +143,9 @@ final class GossipService: Service {
         }
     }
 
-    // MARK: What is known
+    // MARK: State
 
-    /// Nil before the first look, a second after the start at the latest.
+    /// Nil until the first sample, at most a second after startup.
     var view: GossipView? { sight.view }
 
     var phase: GossipPresence.Phase { presence.phase }

@@ -3,29 +3,30 @@ import Memberlist
 import Replication
 import Synchronization
 
-/// What a node of regdns says of itself in its metadata: texts of one or two letters, for there is little room.
+/// The tags that a regdns node advertises in its gossip metadata. Tag names have one or two letters because space is
+/// limited.
 struct GossipTags: Hashable, Sendable {
-    /// Hexadecimal digits of a fingerprint, as many as tell sixteen keys apart.
+    /// The number of hex digits in a shortened fingerprint, which is enough to tell 16 keys apart.
     static let fingerprintDigits = 8
 
-    /// Of the registrations that this process makes.
+    /// The origin ID of this process's writes.
     var origin: UInt64
     var version: String
-    /// Nil while HTTP is off, or not yet there.
+    /// The HTTP port, or nil if it is disabled or not yet bound.
     var adminPort: Int?
     var isReady = false
-    /// Shortened fingerprints of the keys, the one that seals first.
+    /// The shortened fingerprints of the gossip keys, with the primary key first.
     var keys: [String] = []
-    /// Of the passphrase's key; nil without a passphrase.
+    /// The key epoch, or nil if there is no passphrase.
     var epoch: UInt32?
-    /// In the revisions and lease ids that this node gives etcd's clients; 0 before it is chosen.
+    /// The marker embedded in the revisions and lease IDs that this node gives to etcd clients. It is 0 until chosen.
     var revisionMark: UInt8 = 0
-    /// Sources of registrations that nodes share, by their short names, and whether this node has them now.
+    /// For each shared source, by short name, whether this node currently has access to it.
     var sources: [String: Bool] = [:]
     /// For the sources whose initial load is tracked: whether this node knows that it is complete.
     var loadedSources: [String: Bool] = [:]
 
-    /// The keys of a chain.
+    /// Sets `keys` and `epoch` from a key chain.
     mutating func take(_ chain: KeyChain) {
         keys = chain.sources.map { Self.short(KeyChain.fingerprint(of: $0)) }
         epoch = chain.hasPassphrase ? chain.epoch : nil
@@ -33,19 +34,19 @@ struct GossipTags: Hashable, Sendable {
 
     static func short(_ fingerprint: String) -> String { String(fingerprint.prefix(fingerprintDigits)) }
 
-    /// Sources that there is room for: more than there are kinds of them.
+    /// The maximum number of sources in the metadata, which is more than there are kinds of source.
     private static let sourcesMax = 8
 
-    /// A source's name has no bound, the metadata have one.
+    /// Returns a fixed-length hash of a source name, because names can be long and the metadata size is limited.
     static func short(source: String) -> String {
         let hash = FNV1a(Array(source.utf8)).value
         return HexText.lower((0..<4).map { UInt8(truncatingIfNeeded: hash >> (8 * $0)) })
     }
 
-    /// By which a node says that its revisions are of the row that all share; the first release has no such tag.
+    /// The tag that marks a node whose revisions follow the cluster-wide sequence. The first release does not send it.
     fileprivate static let commonRevisionsTag = "c"
 
-    /// The metadata; about 85 octets, nine for each key, and ten for each source.
+    /// The encoded metadata: about 85 bytes, plus 9 per key and 10 per source.
     var meta: [UInt8] {
         var tags = ReplicationTags.tags(origin: origin)
         tags["v"] = version
@@ -63,7 +64,7 @@ struct GossipTags: Hashable, Sendable {
     }
 }
 
-/// What this node says of itself, and what of it the others were told.
+/// This node's current tags, and the tags that it last advertised.
 final class OwnTags: Sendable {
     private let state: Mutex<(current: GossipTags, told: GossipTags)>
 
@@ -73,7 +74,7 @@ final class OwnTags: Sendable {
 
     func change(_ body: (inout GossipTags) -> Void) { state.withLock { body(&$0.current) } }
 
-    /// What is to be told now, and counts as told from now on; nil when the others know it.
+    /// Returns the current tags and marks them as advertised, or returns nil if they have not changed.
     func takeNews() -> GossipTags? {
         state.withLock { state in
             guard state.current != state.told else { return nil }
@@ -82,7 +83,7 @@ final class OwnTags: Sendable {
         }
     }
 
-    /// What a node says when it comes back: that it is not ready yet.
+    /// Clears the ready flag for a rejoin, and returns the tags to advertise.
     func beginAnew() -> GossipTags {
         state.withLock { state in
             state.current.isReady = false
@@ -92,9 +93,9 @@ final class OwnTags: Sendable {
     }
 }
 
-/// What another member says of itself, as far as we understand it.
+/// The decoded tags of another member.
 struct PeerTags: Sendable {
-    /// By name; nil for metadata of another form.
+    /// The tags by name, or nil if the metadata has an unknown format.
     let tags: [String: String]?
 
     init(_ member: Member) { tags = MemberTags.decode(member.meta) }
@@ -104,9 +105,9 @@ struct PeerTags: Sendable {
     var version: String { tags?["v"] ?? "" }
     var epoch: UInt32? { tags?["e"].flatMap { UInt32($0) } }
     var revisionMark: UInt8? { tags?["m"].flatMap { UInt8($0) } }
-    /// Whether it takes revisions of other nodes for its own.
+    /// Whether the peer is an older release that mistakes other nodes' revisions for its own.
     var mistakesRevisions: Bool { isRegdns && revisionMark == .max && tags?[GossipTags.commonRevisionsTag] == nil }
-    /// Whether it has a source that nodes share; nil where it does not follow it.
+    /// Returns whether the peer has access to a shared source, or nil if it is not configured with that source.
     func hasSource(_ short: String) -> Bool? { flag(of: short, in: "s") }
     /// Whether it knows that the source has been loaded once; nil if it does not report that.
     func hasLoaded(_ short: String) -> Bool? { flag(of: short, in: "sl") }

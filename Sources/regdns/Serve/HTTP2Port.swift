@@ -3,12 +3,13 @@ import GRPC
 import HTTPServer
 
 extension GRPCServer {
-    /// HTTP/2 for a port without gRPC calls, with the bounds that its connections of HTTP/1.1 have.
+    /// Creates an HTTP/2 server without gRPC routes, with the same limits as the port's HTTP/1.1 connections.
     static func withoutCalls(_ limits: HTTPLimits, held: HeldBytes) -> GRPCServer {
         var configuration = GRPCServerConfiguration()
         configuration.streamsMax = 256
-        // HTTP/2 counts 32 octets more for each field (RFC 9113 §6.5.2). What is a little too long gets an answer.
-        // NIO holds a client to 16 KiB until it has acknowledged this, and ends the connection of one that sends more.
+        // HTTP/2 counts 32 extra bytes per header field (RFC 9113 §6.5.2). The margin lets slightly oversized headers
+        // get an error response. Until the client acknowledges this setting, NIO enforces 16 KiB and closes connections
+        // that exceed it.
         configuration.headerBytesMax = limits.headerBytes + 32 * limits.headerFields + 4_096
         configuration.idleDeadline = limits.idleTimeout
         configuration.sendingDeadline = limits.writeTimeout

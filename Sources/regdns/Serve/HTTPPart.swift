@@ -6,21 +6,21 @@ import Logging
 import ServiceLifecycle
 import Synchronization
 
-/// The HTTP port. It opens when everything else runs, so that whoever reaches it finds a whole server.
+/// The HTTP listener. It opens after the other components have started, so clients never reach a partly started server.
 final class HTTPPart: Service, ServerPart {
     private let addresses: [ListenAddress]
     private let router: Router
     private let browserGuard: BrowserGuard
     private let counters: HTTPCounters
     private let hangReport: HangReport
-    /// Nil: it speaks without.
+    /// Nil if the port does not use TLS.
     private let tls: ListenerTLS?
     private let limits: HTTPLimits
     private let held: HeldBytes
     private let http2: GRPCServer
     private let listeners: Listeners
     private let logger: Logger
-    /// Told the addresses with their real ports.
+    /// Called with the bound addresses, including the actual port numbers.
     private let whenListening: @Sendable ([String]) -> Void
     private let bound = Mutex<[String]>([])
 
@@ -38,7 +38,7 @@ final class HTTPPart: Service, ServerPart {
         var limits = HTTPLimits()
         limits.bodyBytesByPath[TransferAPI.importPath[...]] = TransferAPI.importBodyLimit
         limits.bodyBytesByPath[BackupAPI.restorePath[...]] = BackupAPI.restoreBodyLimit
-        // A client that connects before it has something to ask has as long as it had for its first request.
+        // A client that connects and sends nothing gets the same timeout as for its first request head.
         limits.undecidedTimeout = limits.headTimeout
         self.limits = limits
         held = HeldBytes(bound: limits.heldBytes)
@@ -49,7 +49,7 @@ final class HTTPPart: Service, ServerPart {
     }
 
     func run() async throws {
-        // No address: the port is off, and the start is over all the same.
+        // With no addresses the port is disabled, but startup must still be reported as complete.
         let listener = addresses.isEmpty ? nil : try await listen()
         listeners.startIsOver()
         let real = zip(addresses, listener?.addresses ?? []).map {

@@ -5,11 +5,11 @@ import RegistryStore
 import ServiceLifecycle
 import Synchronization
 
-/// Looks once a second whether the parts of the server still live: the threads and event loops that answer, the tasks,
-/// and the locks that all of them wait for.
+/// Checks once a second that the server is responsive: its threads, event loops and tasks, and the locks that they
+/// share.
 ///
-/// The watch itself waits for nobody: it has an event loop on which nothing else waits either, and only notes who has
-/// not given a sign since the last look.
+/// The monitor never blocks. It runs on an event loop where nothing waits for a lock, and only records which components
+/// have made no progress since the last check.
 final class HangWatch: Service, ServerPart {
     private struct State {
         var silence = SilenceCount(parts: 0)
@@ -18,7 +18,8 @@ final class HangWatch: Service, ServerPart {
     }
 
     private static let period = TimeAmount.seconds(1)
-    /// A look that comes so late is no measure of others: the machine is overloaded, or the process was suspended.
+    /// A check that runs this late says little about other components: the host is overloaded, or the process was
+    /// suspended.
     private static let lateness = TimeAmount.milliseconds(500)
 
     private let eventLoop: any EventLoop
@@ -27,7 +28,7 @@ final class HangWatch: Service, ServerPart {
     private let logger: Logger
     private let state = Mutex(State())
 
-    /// Something that a task does to show that it can be done.
+    /// A small job that a task runs on request, to show that it can still make progress.
     private struct Question: Sendable {
         let sign: LifeSign
         private let echoes: AsyncStream<@Sendable () -> Void>
@@ -48,7 +49,7 @@ final class HangWatch: Service, ServerPart {
         }
     }
 
-    /// - Parameter eventLoop: one that never waits for a lock.
+    /// - Parameter eventLoop: An event loop that never waits for a lock.
     init(
         _ parts: ServerParts, registry: Registry, view: DNSView, eventLoop: any EventLoop, logger: Logger
     ) {
@@ -61,7 +62,7 @@ final class HangWatch: Service, ServerPart {
         self.logger = logger
     }
 
-    /// Parts that have given no sign of life for some seconds.
+    /// The components that have been unresponsive for several seconds.
     var notAlive: [String] { state.withLock { $0.silent }.map { "\($0): unresponsive" } }
 
     func run() async throws {
@@ -97,11 +98,11 @@ final class HangWatch: Service, ServerPart {
     }
 }
 
-/// For how many looks each part of the server has shown nothing new.
+/// Counts, for each component, the consecutive checks in which it made no progress.
 struct SilenceCount {
-    /// So many looks in a row without a sign, and a part counts as hanging.
+    /// The number of consecutive checks without progress after which a component counts as hung.
     static let looksMax = 5
-    /// The same for looks that came late: on a machine that is overloaded all the time a hanging part must show, too.
+    /// The same limit for checks that ran late, so that hangs are still detected on a constantly overloaded host.
     static let lateLooksMax = 30
 
     private var last: [UInt64?]
@@ -112,7 +113,8 @@ struct SilenceCount {
         missed = Array(repeating: (0, 0), count: parts)
     }
 
-    /// Takes what all parts show now, nil for those of which nothing is expected; gives the places of those that hang.
+    /// Records each component's progress counter and returns the indices of those that are hung. A nil counter means
+    /// that no progress is expected.
     mutating func look(_ counts: [UInt64?], isLate: Bool) -> [Int] {
         zip(last.indices, counts).filter { part, count in
             defer { last[part] = count }

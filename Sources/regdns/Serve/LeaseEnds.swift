@@ -2,15 +2,15 @@ import Logging
 import RegistryStore
 import Synchronization
 
-/// Registrations that nobody renewed in time, for the log: operators ask for what was there and is gone.
+/// Logs instances whose leases expired, so that operators can find out why an instance disappeared.
 ///
-/// Few have a line each, many one line together, so that there are at most `linesMax` a second whatever happens.
+/// A few expiries get a line each, and larger numbers share one line. At most `linesMax` lines are written per second.
 final class LeaseEnds: RegistryObserver {
     static let linesMax = 5
 
     private struct State {
         var count = 0
-        /// The first of them, at most `linesMax`.
+        /// The first expired entries, up to `linesMax`.
         var first: [Entry] = []
     }
 
@@ -19,10 +19,10 @@ final class LeaseEnds: RegistryObserver {
     var readsContent: Bool { false }
 
     func registryDidChange(_ batch: ChangeBatch) {
-        // Looked at where they lie: copies would touch every entry of a long batch.
+        // Use a span, because copying would touch every entry of a large batch.
         let changes = batch.changes.span
         for index in changes.indices where changes[index].kind == .expiry {
-            // Keys that are no services end without a word, as locks do all the time.
+            // Do not log keys that are not instances. Locks, for example, expire all the time.
             guard changes[index].current == nil, let entry = changes[index].previous, entry.registration != nil else {
                 continue
             }
@@ -33,7 +33,7 @@ final class LeaseEnds: RegistryObserver {
         }
     }
 
-    /// Logs what has ended since the last call.
+    /// Logs the expiries since the last call.
     func tell(_ logger: Logger) {
         let ended = state.withLock { state in
             defer { state = State() }

@@ -6,14 +6,14 @@ import RegistryStore
 import ServiceLifecycle
 import TLS
 
-/// TLS of the HTTP and the etcd port, with the files that it comes from.
+/// The TLS configuration of the HTTP and etcd listeners, and the files that it is loaded from.
 struct ListenerTLS: Sendable {
-    /// How long before its end a certificate is worth a word.
+    /// How long before a certificate expires the status starts to warn about it.
     private static let noticeSeconds: Int64 = 14 * 86_400
 
     fileprivate let source: TLSFromFiles<ServerTLS>
 
-    /// Reads the files that the settings name; nil when they name none.
+    /// Loads the configured files. Returns nil if TLS is not configured.
     init?(_ values: SettingValues) throws(UserError) {
         let files = try CertificateFiles(
             values, authorities: ListenerSettings.tlsClientCA, certificate: ListenerSettings.tlsCertificate,
@@ -25,16 +25,16 @@ struct ListenerTLS: Sendable {
                 remedy: "add --tls-cert and --tls-key")
         }
         source = try TLSFromFiles(files, for: "the listeners") { (parts) throws(TLSPartError) in
-            // The listener has a deadline for handshakes, and counts them.
+            // The listener enforces its own handshake timeout and counts the handshakes.
             try ServerTLS(
                 parts, protocols: ["h2", "http/1.1"], clients: files.authorities == nil ? .none : .required,
                 handshakeLimit: nil)
         }
     }
 
-    /// What a listener puts in front of its connections.
+    /// Returns the hooks with which a listener adds TLS to its connections.
     ///
-    /// - Parameter flag: the listener's, for the log.
+    /// - Parameter flag: The listener's flag, for log messages.
     func front(_ flag: String, _ logger: Logger) -> TLSFront {
         let warnings = WarningLimiter(intervalMilliseconds: 60_000, now: RegistryClock.system.monotonicMilliseconds)
         return TLSFront(
@@ -45,7 +45,7 @@ struct ListenerTLS: Sendable {
             })
     }
 
-    // MARK: For operators
+    // MARK: Status and metrics
 
     func degradations(_ clock: RegistryClock = .system) -> [OperationsDoor.Degradation] {
         var list: [OperationsDoor.Degradation] = []
@@ -71,7 +71,7 @@ struct ListenerTLS: Sendable {
     }
 }
 
-/// Follows the files of the listeners' TLS, and says how their certificate is.
+/// Reloads the listeners' TLS files when they change, and reports on the certificate's expiry.
 struct ListenerTLSPart: Service, ServerPart {
     let tls: ListenerTLS
     let logger: Logger
@@ -88,6 +88,6 @@ struct ListenerTLSPart: Service, ServerPart {
 }
 
 extension ListenerTLS? {
-    /// An address of a listener as clients write it: with `https://` where that is spoken.
+    /// Formats a listener address for clients, with `https://` if TLS is enabled.
     func shown(_ address: ListenAddress) -> String { self == nil ? "\(address)" : "https://\(address)" }
 }

@@ -5,17 +5,17 @@ import Logging
 import NIOCore
 import Synchronization
 
-/// What the TCP listeners of the process share: its descriptors, of which each connection takes one.
+/// Shares the process's file descriptors among all TCP listeners. Each connection uses one.
 ///
-/// A listener that cannot have one waits before it tries again, longer each time. Some descriptors are kept for
-/// operators and for other nodes: the other listeners wait while only these are left. A few are for nobody who
-/// connects, since Swift's runtime ends a process that has none left for it to look at its threads. The log is told
-/// once for all listeners when it begins and when it is over.
+/// A listener that runs out pauses accepting, with exponential backoff. Some descriptors are reserved for operators and
+/// cluster peers, and other listeners pause when only those are left. A few are never given to connections, because the
+/// Swift runtime aborts if it has none left to inspect its threads. The start and end of a shortage are logged once for
+/// all listeners.
 final class Listeners: ServerPart {
     private struct State {
-        /// Why connections have to wait, by listener.
+        /// The reason why each paused listener is paused.
         var waiting: [String: String] = [:]
-        /// Why listeners are no more, by listener.
+        /// The error that closed each failed listener.
         var lost: [String: String] = [:]
         var pauses = 0
     }
@@ -25,28 +25,28 @@ final class Listeners: ServerPart {
     private let state = Mutex(State())
     private let connections = Atomic<Int>(0)
     private let connectionsMax = Atomic<Int>(.max)
-    /// With those that only operators and other nodes may take.
+    /// The connection limit including the reserve for operators and cluster peers.
     private let allConnectionsMax = Atomic<Int>(.max)
 
-    /// - Parameter socketsMax: sockets that the server may open itself at once.
+    /// - Parameter socketsMax: The maximum number of outgoing sockets that the server has open at a time.
     init(socketsMax: Int, logger: Logger) {
         self.socketsMax = socketsMax
         self.logger = logger
     }
 
-    /// Takes a listener into its care.
+    /// Puts a listener under the shared connection limit.
     ///
     /// - Parameters:
-    ///   - name: the flag it belongs to, for operators.
-    ///   - mayTakeLast: whether it is for operators or other nodes.
+    ///   - name: The listener's flag, for logs and status.
+    ///   - mayTakeLast: Whether it may use the descriptors reserved for operators and cluster peers.
     func care(for listener: any Channel, _ name: String, mayTakeLast: Bool = false) async {
         let address = listener.localAddress.map(SocketEndpoint.text(of:)) ?? ""
         do {
             try await listener.eventLoop.submit {
-                // Answers that the client has yet to make room for stay with us, where it shows whether it takes them,
-                // and not in a buffer of some megabytes of the kernel's. Connections have this of their listener.
+                // Keep unsent responses in our own buffers, where a stalled client can be detected, and not in
+                // megabytes of kernel buffer. Accepted connections inherit this option.
                 try listener.syncOptions?.setOption(Self.unsentMax, value: 128 << 10)
-                // The bound is looked at after each.
+                // Accept one connection at a time, so that the limit is checked after each.
                 try listener.syncOptions?.setOption(.maxMessagesPerRead, value: 1)
                 try listener.pipeline.syncOperations.addHandler(
                     ListenerHandler("\(name) \(address)", self, mayTakeLast: mayTakeLast), position: .first)
@@ -57,10 +57,11 @@ final class Listeners: ServerPart {
         }
     }
 
-    /// `TCP_NOTSENT_LOWAT` of Linux, in octets.
+    /// Linux's `TCP_NOTSENT_LOWAT` option, whose value is in bytes.
     private static let unsentMax = ChannelOptions.Types.SocketOption(level: .tcp, name: .init(rawValue: 25))
 
-    /// Everything that the server opens at its start is open: the rest is for connections.
+    /// Computes the connection limits from the descriptors that are still free. Call this once startup has opened
+    /// everything else.
     func startIsOver() {
         guard let most = ProcessLimits.openFilesMax, let open = ProcessLimits.openFiles else { return }
         let rest = most - open - socketsMax - max(4, min(64, most / 16))
@@ -68,7 +69,7 @@ final class Listeners: ServerPart {
         connectionsMax.store(max(rest - min(256, most / 8), 1), ordering: .relaxed)
     }
 
-    // MARK: What the handlers tell
+    // MARK: Handler callbacks
 
     fileprivate func took(_ connection: any Channel) {
         connections.add(1, ordering: .relaxed)
@@ -110,9 +111,9 @@ final class Listeners: ServerPart {
         logger.error("listener failed", metadata: ["listener": "\(name)", "reason": "\(reason)"])
     }
 
-    // MARK: For operators
+    // MARK: Status and metrics
 
-    /// Listeners that ended by an error.
+    /// The listeners that were closed by an error.
     var notAlive: [String] {
         state.withLock { $0.lost }.sorted { $0.key < $1.key }.map { "\($0.key) stopped listening: \($0.value)" }
     }
@@ -134,7 +135,7 @@ final class Listeners: ServerPart {
                 "regdns_listener_pauses_total", .counter,
                 help: "Times a listener paused because file descriptors were running out.", value: pauses),
         ]
-        // The names that Prometheus's own libraries give them.
+        // These are the standard names from the Prometheus client libraries.
         if let open = ProcessLimits.openFiles {
             families.append(MetricFamily("process_open_fds", .gauge, help: "Open file descriptors.", value: open))
         }
@@ -146,7 +147,7 @@ final class Listeners: ServerPart {
     }
 }
 
-/// First handler of a listener: counts its connections, and has it wait when there can be no more.
+/// The first handler in a listener's pipeline. It counts connections and pauses accepting at the limit.
 private final class ListenerHandler: ChannelDuplexHandler {
     typealias InboundIn = any Channel
     typealias InboundOut = any Channel
@@ -155,7 +156,7 @@ private final class ListenerHandler: ChannelDuplexHandler {
 
     private static let firstPause = TimeAmount.milliseconds(50)
     private static let longestPause = TimeAmount.seconds(1)
-    /// Without another wait for so long it is over.
+    /// A shortage counts as over after this long without another pause.
     private static let calmTime = TimeAmount.seconds(5)
 
     private let name: String
@@ -165,7 +166,7 @@ private final class ListenerHandler: ChannelDuplexHandler {
     private var isWaiting = false
     private var isEnding = false
     private var calm: Scheduled<Void>?
-    /// Where connections were set up.
+    /// The event loops of the accepted connections.
     private var eventLoops: [ObjectIdentifier: any EventLoop] = [:]
 
     init(_ name: String, _ listeners: Listeners, mayTakeLast: Bool) {
@@ -188,22 +189,22 @@ private final class ListenerHandler: ChannelDuplexHandler {
 
     func channelReadComplete(context: ChannelHandlerContext) {
         context.fireChannelReadComplete()
-        // A listener whose connections are served by tasks would take no more while these hang, and that is when its
-        // operators ask. The number of connections has its own bound.
+        // Keep accepting regardless of downstream demand. Otherwise a listener served by tasks would stop when they
+        // hang, which is when operators need it. The connection limit still applies.
         if !isWaiting { context.read() }
     }
 
-    /// Asked for by whoever takes the connections, who does not know that the listener waits.
+    /// Suppresses read requests while paused, because downstream handlers do not know about the pause.
     func read(context: ChannelHandlerContext) { if !isWaiting { context.read() } }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         guard let error = error as? IOError else { return context.fireErrorCaught(error) }
         switch error.errnoCode {
-        // The client had gone before its turn came.
+        // The client disconnected before it was accepted.
         case ECONNABORTED: break
         case EMFILE, ENFILE, ENOBUFS, ENOMEM: wait(context, "\(error)")
         default:
-            // The channel closes itself for all others.
+            // On any other error, the channel closes itself.
             listeners.isLost(name, "\(error)")
             context.fireErrorCaught(error)
         }
@@ -230,8 +231,8 @@ private final class ListenerHandler: ChannelDuplexHandler {
         }
     }
 
-    /// Connections that were taken are set up first: a listener closes with it those that are not, and whoever has
-    /// connected to a socket that outlives the server would have no answer.
+    /// Delays the close until accepted connections have been initialised. A listener closes uninitialised ones along
+    /// with itself, which would drop clients of a socket that is meant to outlive a restart.
     func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
         guard !isEnding else { return context.channel.closeFuture.cascade(to: promise) }
         isEnding = true
@@ -242,15 +243,15 @@ private final class ListenerHandler: ChannelDuplexHandler {
         let areSetUp = own.makePromise(of: Void.self)
         EventLoopFuture.andAllComplete(eventLoops.values.map { $0.submit {} }, on: own)
             .whenComplete { _ in areSetUp.succeed() }
-        // One that hangs keeps no listener open.
+        // A hung event loop must not keep the listener open.
         own.scheduleTask(in: Self.firstPause) { areSetUp.succeed() }
         areSetUp.futureResult.assumeIsolated().whenComplete { _ in context.close(mode: mode, promise: promise) }
     }
 
-    /// The listener is taken off its selector: as long as it is there, a connection that waits would wake the event
-    /// loop again and again.
+    /// Registers or deregisters the listener with its selector. While it is registered, a pending connection would wake
+    /// the event loop continuously.
     private func setReading(_ isReading: Bool, _ context: ChannelHandlerContext) {
-        // It fails for a channel that is closed, which needs neither.
+        // This fails only on a closed channel, where it does not matter.
         try? context.channel.syncOptions?.setOption(.autoRead, value: isReading)
     }
 }

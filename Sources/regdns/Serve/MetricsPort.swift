@@ -3,7 +3,7 @@ import HTTPServer
 import RegistryStore
 import ServiceLifecycle
 
-/// The port of `--metrics`: `/metrics` and nothing else, for those who may read figures and not change registrations.
+/// The `--metrics` listener. It serves only `/metrics`, for clients that may read metrics but not change the registry.
 struct MetricsPort: ServerPart {
     let listener: HTTPListener
 
@@ -14,7 +14,7 @@ struct MetricsPort: ServerPart {
 }
 
 extension Composition {
-    /// Nil when it is off. Its requests are counted with those of the HTTP port.
+    /// Returns nil if the listener is disabled. Its requests share the counters of the HTTP port.
     func makeMetricsPort(_ guards: ListenerGuards) async throws(UserError) -> MetricsPort? {
         guard !settings.metrics.isEmpty else { return nil }
         let parts = parts

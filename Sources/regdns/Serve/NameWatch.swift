@@ -4,34 +4,35 @@ import RegistryStore
 import Replication
 import Synchronization
 
-/// What is known of other addresses that claim this node's name.
+/// Tracks other addresses that claim this node's name.
 final class NameWatch: Sendable {
-    /// Between two looks at one address, in milliseconds.
+    /// The minimum interval between probes of one address, in milliseconds.
     private static let pause: Int64 = 10_000
-    /// A claim that is not repeated for so long is over: whole views go round twice in that time.
+    /// A claim expires if it is not repeated within this many milliseconds, which covers two full member list
+    /// exchanges.
     private static let keep: Int64 = 70_000
-    /// Addresses whose owners are remembered; beyond, all are asked again.
+    /// The maximum number of probed addresses to remember. When it is exceeded, all are probed again.
     private static let addressesMax = 16
 
     private struct State {
         var hasServed = false
-        /// Another living node of the name.
+        /// The address of another live node with the same name.
         var twin: GossipAddress?
-        /// When it was last asked who is at an address.
+        /// When each address was last probed.
         var judged: [GossipAddress: Int64] = [:]
-        /// Claims by an address where nobody answered.
+        /// The latest claim from an address that did not respond.
         var vain: NameClaim?
     }
 
     private let state = Mutex(State())
 
-    /// The node has been ready: from now on a twin does not end it.
+    /// Records that the node has become ready. After this, a name conflict no longer stops it.
     func serve() { state.withLock { $0.hasServed = true } }
 
     var hasServed: Bool { state.withLock { $0.hasServed } }
     var twin: GossipAddress? { state.withLock { $0.twin } }
 
-    /// Where others know the name and nobody answers; nil when no such claim was heard lately.
+    /// Returns an unresponsive address that peers recently listed under this node's name, if any.
     func former(now: Int64) -> GossipAddress? {
         state.withLock { state in
             guard let vain = state.vain, now &- vain.at < Self.keep else { return nil }
@@ -39,7 +40,7 @@ final class NameWatch: Sendable {
         }
     }
 
-    /// Whether it is to be asked who is at the address, now.
+    /// Returns whether the claimed address should be probed now.
     func isDue(_ claim: NameClaim, now: Int64) -> Bool {
         state.withLock { state in
             guard let last = state.judged[claim.address] else { return true }
@@ -47,7 +48,7 @@ final class NameWatch: Sendable {
         }
     }
 
-    /// Whether a node that has not served yet must wait for an answer.
+    /// Returns whether a node that has not served yet must wait for `claim` to be probed.
     func isInDoubt(_ claim: NameClaim?) -> Bool {
         state.withLock { state in
             guard let claim, !state.hasServed else { return false }
@@ -55,9 +56,10 @@ final class NameWatch: Sendable {
         }
     }
 
-    /// Takes a finding in.
+    /// Records the result of a probe.
     ///
-    /// - Returns: what was believed before: the twin, and whether somebody else's silence at this address was known.
+    /// - Returns: The previous state: the conflicting node, and whether this address was already known to be
+    ///   unresponsive.
     func judge(_ claim: NameClaim, _ finding: Namesake, now: Int64) -> (twin: GossipAddress?, wasVain: Bool) {
         state.withLock { state in
             let before = (state.twin, state.vain?.address == claim.address)
@@ -69,7 +71,7 @@ final class NameWatch: Sendable {
         }
     }
 
-    /// All are to be asked anew.
+    /// Clears all results, so that every address is probed again.
     func forget() {
         state.withLock { state in
             state.judged = [:]
@@ -80,20 +82,21 @@ final class NameWatch: Sendable {
 }
 
 extension GossipService {
-    /// For one look at the start, which goes on when it takes longer, and for those after it. In milliseconds.
+    /// The probe timeout in milliseconds during startup, which continues if it elapses. `namePatience` applies to later
+    /// probes.
     static let firstNamePatience: Milliseconds = 1_000
     private static let namePatience: Milliseconds = 3_000
 
-    /// Looks who else has this node's name, whenever somebody is said to.
+    /// Probes each address that is reported to have this node's name, until the task is cancelled.
     ///
-    /// - Throws: when it is a living node and this one has not served yet.
+    /// - Throws: If another live node has the name and this node has not served yet.
     func watchName() async throws(UserError) {
         repeat { try await judgeName() } while (try? await Task.sleep(for: .milliseconds(250))) != nil
     }
 
-    /// Asks who is at the address that claims this node's name, if it is time to.
+    /// Probes the address that claims this node's name, if a probe is due.
     ///
-    /// - Parameter isHasty: at the start: then silence is no finding yet.
+    /// - Parameter isHasty: Whether to use the short startup timeout, in which case a missing response is inconclusive.
     func judgeName(isHasty: Bool = false) async throws(UserError) {
         let now = clock.monotonicMilliseconds()
         guard let claim = replication.nameClaim, names.isDue(claim, now: now) else { return }

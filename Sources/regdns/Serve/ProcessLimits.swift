@@ -1,9 +1,9 @@
 import FoundationEssentials
 import Glibc
 
-/// What the process asks of the kernel at its start, and what it may use.
+/// The process's resource limits and signal setup.
 enum ProcessLimits {
-    /// Raises the number of files that may be open to the hard limit: every connection is one.
+    /// Raises the open file limit to the hard limit, because every connection needs a descriptor.
     static func raiseOpenFiles() {
         guard var limit = openFilesLimit else { return }
         limit.rlim_cur = limit.rlim_max
@@ -18,24 +18,25 @@ enum ProcessLimits {
         return limit
     }
 
-    /// File descriptors that may be open; nil when the system does not tell.
+    /// The maximum number of open file descriptors, or nil if it is unknown.
     static var openFilesMax: Int? { openFilesLimit.map { Int(clamping: $0.rlim_cur) } }
 
-    /// An eighth of them, or `most` where that is less.
+    /// Returns an eighth of the open file limit, capped at `most`.
     static func shareOfOpenFiles(most: Int) -> Int { openFilesMax.map { min(most, max(1, $0 / 8)) } ?? most }
 
-    /// File descriptors that are open; nil when the system does not tell, as when none is left to ask with.
+    /// The number of open file descriptors, or nil if it is unknown, for example because none is left to read `/proc`.
     static var openFiles: Int? {
-        // One of them is the folder's own.
+        // Subtract the descriptor used to list the directory.
         (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd")).map { $0.count - 1 }
     }
 
-    /// A reader of our output that goes away is an error of that write, not the end of the process.
+    /// Ignores SIGPIPE, so that writing to a closed pipe is an error and does not terminate the process.
     static func ignoreBrokenPipes() { signal(SIGPIPE, SIG_IGN) }
 
-    /// Until the services run, which are told to stop in another way, SIGTERM and SIGINT end the process at once and
-    /// with 0: nothing has been promised to anybody. By default the first process of a container would not even notice
-    /// them.
+    /// Makes SIGTERM and SIGINT exit immediately with status 0, until the service group installs its own handlers.
+    ///
+    /// Nothing has been served yet, so there is nothing to drain. Without a handler, PID 1 in a container would ignore
+    /// these signals.
     static func endAtStopSignals() {
         for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
     }

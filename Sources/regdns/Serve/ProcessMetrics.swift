@@ -4,7 +4,7 @@ import Glibc
 import HTTPAdmin
 import HTTPServer
 
-/// What is running, by the names that monitoring looks for everywhere.
+/// Build information, readiness and the standard Prometheus process metrics.
 enum ProcessMetrics {
     static func families(notReady: [String]) -> [MetricFamily] {
         let build = MetricSample(1, labels: [("version", Version.number), ("compiler", Version.compiler)])
@@ -20,7 +20,7 @@ enum ProcessMetrics {
         return own + (usage.map(families) ?? [])
     }
 
-    /// Nil when the kernel does not tell.
+    /// The process's resource usage, or nil if `/proc` cannot be read.
     static var usage: ProcessUsage? {
         (try? String(contentsOfFile: "/proc/self/stat", encoding: .utf8)).flatMap {
             ProcessUsage($0, ticksPerSecond: ticksPerSecond, pageSize: pageSize)
@@ -29,7 +29,7 @@ enum ProcessMetrics {
 
     private static let ticksPerSecond = Double(max(1, sysconf(Int32(_SC_CLK_TCK))))
     private static let pageSize = Double(max(1, sysconf(Int32(_SC_PAGESIZE))))
-    /// Unix seconds at which the machine started; nil when the kernel does not tell.
+    /// The boot time in Unix seconds, or nil if `/proc` cannot be read.
     private static let machineStart: Double? = (try? String(contentsOfFile: "/proc/stat", encoding: .utf8))
         .flatMap(ProcessUsage.machineStart)
 
@@ -58,7 +58,7 @@ enum ProcessMetrics {
         return families
     }
 
-    /// How long answers took, of what this node knew and of what others had to be asked for.
+    /// Returns the DNS latency histogram, split into queries answered locally and those that waited for an upstream.
     static func latency(_ latency: (own: LatencyCounts, others: LatencyCounts)) -> MetricFamily {
         MetricFamily(
             "regdns_dns_response_seconds", .histogram,
@@ -82,17 +82,17 @@ enum ProcessMetrics {
     }
 }
 
-/// What the kernel says of a process in `/proc/PID/stat` (proc(5)).
+/// A process's resource usage from `/proc/PID/stat` (proc(5)).
 struct ProcessUsage: Equatable {
     var processorSeconds: Double
-    /// Since the machine started.
+    /// The process's start time, in seconds since boot.
     var startSeconds: Double
     var virtualBytes: Double
     var residentBytes: Double
 
-    /// Nil when the text is of another form.
+    /// Returns nil if `text` is malformed.
     init?(_ text: String, ticksPerSecond: Double, pageSize: Double) {
-        // The second field is the program's name, which may hold blanks and parentheses.
+        // The second field is the program name, which may contain spaces and parentheses.
         guard let name = text.lastIndex(of: ")") else { return nil }
         let fields = text[name...].split(whereSeparator: \.isWhitespace).dropFirst().map { Double($0) ?? 0 }
         guard fields.count > 21 else { return nil }
@@ -102,7 +102,7 @@ struct ProcessUsage: Equatable {
         residentBytes = fields[21] * pageSize
     }
 
-    /// Unix seconds at which the machine started, from the text of `/proc/stat`.
+    /// Parses the boot time, in Unix seconds, from the content of `/proc/stat`.
     static func machineStart(_ text: String) -> Double? {
         text.split(separator: "\n").first { $0.hasPrefix("btime ") }.flatMap { Double($0.dropFirst(6)) }
     }

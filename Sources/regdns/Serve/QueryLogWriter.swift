@@ -7,28 +7,30 @@ import ServiceLifecycle
 import Synchronization
 import SystemPackage
 
-/// Writes the questions of `--query-log` down, a few times a second, on a thread that may wait for a disk or for a
-/// reader. While it waits, questions wait in the bounds of `QueryTap`.
+/// Writes the query log (`--query-log`) in batches, a few times a second.
+///
+/// Writes run on a dispatch queue because they may block. Meanwhile, queries wait in the bounded buffers of `QueryTap`.
 final class QueryLogWriter: Service {
     private static let pause: Duration = .milliseconds(250)
-    /// How long the end waits for the last questions.
+    /// How many times shutdown polls for a pending write, at intervals of 25 ms.
     private static let roundsAtEnd = 20
 
     let tap: QueryTap
     private let logs: LogFactory
-    /// Nil: they go where the log goes.
+    /// The log file, or nil to write to standard error.
     private let file: Mutex<BoundedFile?>
     private let logger: Logger
     private let queue = DispatchQueue(label: "queries")
     private let isWriting = Atomic<Bool>(false)
     private let total = Atomic<Int>(0)
-    /// Those that the file did not take, and how many the log has told of that found no room.
+    /// The number of queries lost to write errors. `toldLeftOut` counts the buffer overflows that have already been
+    /// logged.
     private let lost = Atomic<Int>(0)
     private let toldLeftOut = Atomic<Int>(0)
-    /// Whether the last attempt failed, so that the log tells it once.
+    /// Whether the last write failed, so that a run of failures is logged only once.
     private let hasFailed = Atomic<Bool>(false)
 
-    /// Fails when the file cannot be written.
+    /// Throws if the file cannot be written.
     init(_ settings: ServeSettings, logs: LogFactory) throws(UserError) {
         tap = QueryTap(settings.queryLog)
         self.logs = logs
@@ -36,7 +38,7 @@ final class QueryLogWriter: Service {
         file = Mutex(try Self.open(settings))
     }
 
-    /// Nil when questions are not written to a file, or not at all.
+    /// Returns the log file, or nil if the query log is disabled or goes to standard error.
     private static func open(_ settings: ServeSettings) throws(UserError) -> BoundedFile? {
         guard settings.queryLog != nil, let path = settings.queryLogFile else { return nil }
         let file = BoundedFile(path: path)
@@ -50,12 +52,12 @@ final class QueryLogWriter: Service {
         }
     }
 
-    /// Questions written, and those left out because too many came at once or the file could not take them.
+    /// The number of queries written, and the number dropped because the buffer was full or a write failed.
     var counts: (written: Int, leftOut: Int) {
         (total.load(ordering: .relaxed), tap.leftOut + lost.load(ordering: .relaxed))
     }
 
-    /// The next questions are written by other settings.
+    /// Switches to the new query log settings for subsequent queries.
     func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         guard change.concerns(OperationSettings.queryLog.spec, OperationSettings.queryLogFile.spec) else { return nil }
         let next = try Self.open(change.settings)
@@ -78,7 +80,7 @@ final class QueryLogWriter: Service {
         }
     }
 
-    /// Has what waits written, unless the thread is still at the last part.
+    /// Starts writing the buffered queries, unless the previous batch is still being written.
     private func write() {
         guard !isWriting.exchange(true, ordering: .acquiring) else { return }
         queue.async {
@@ -89,7 +91,7 @@ final class QueryLogWriter: Service {
 
     private func writeNow() {
         let (file, format) = (file.withLock { $0 }, logs.format)
-        // Only on standard error may the journal read them.
+        // Journal priority prefixes only belong on standard error.
         func mark(_ level: Logger.Level) -> [UInt8] { file == nil ? JournalPriority.mark(level) : [] }
         let ofQuestion = mark(.info)
         var lines: [UInt8] = []
@@ -126,7 +128,7 @@ final class QueryLogWriter: Service {
         }
     }
 
-    /// A question as a line of the log.
+    /// Formats a query as a log line.
     static func line(_ entry: TappedQuestion, _ format: LogFormat) -> [UInt8] {
         let question = entry.question
         var fields = [
@@ -141,17 +143,16 @@ final class QueryLogWriter: Service {
     }
 }
 
-/// A file that lines are added to. Once it is full it gets the ending `.1`, in place of the one before, and begins
-/// anew: both together never take more than twice its bound.
+/// An append-only file that is rotated to `<path>.1` when it is full, so that at most twice the size limit is used.
 struct BoundedFile: Sendable {
     let path: String
     var octetsMax: Int64 = 64 << 20
 
-    /// Opens the file each time, so that others may move it away or delete it.
+    /// Appends `bytes`. The file is opened for each call, so other programs may move or delete it.
     func append(_ bytes: [UInt8]) throws {
         var file = try open()
         defer { try? file.close() }
-        // What is no regular file, like a pipe, has no end to go to, and is never full.
+        // Pipes and other special files cannot seek, and never count as full.
         let size = (try? file.seek(offset: 0, from: .end)) ?? 0
         if size > 0, size + Int64(bytes.count) > octetsMax, !isOfSystem {
             try file.close()
@@ -161,7 +162,7 @@ struct BoundedFile: Sendable {
         _ = try file.writeAll(bytes)
     }
 
-    /// Gives a file that has anything in it the ending `.1`.
+    /// Rotates the file to `<path>.1`, unless it is empty.
     func makeRoom() throws {
         guard !isOfSystem, FileManager.default.fileExists(atPath: path) else { return }
         let file = try open()
@@ -173,7 +174,7 @@ struct BoundedFile: Sendable {
         try FileManager.default.moveItem(atPath: path, toPath: previous)
     }
 
-    /// Whether the path is a name of the system's for something else, as `/dev/stdout` is, and not to be given away.
+    /// Whether the path is a system alias such as `/dev/stdout`, which must never be renamed.
     private var isOfSystem: Bool { path.hasPrefix("/dev/") || path.hasPrefix("/proc/") }
 
     func open() throws -> FileDescriptor {

@@ -3,22 +3,22 @@ import Dashboard
 import ServiceLifecycle
 import Synchronization
 
-/// How many questions there were, and how long their answers took: over ten seconds each, now and in the last minutes.
+/// Tracks the DNS query rate and latency over a sliding ten-second window, with a few minutes of history.
 final class QueryRate: Service, ServerPart {
-    /// Seconds that a figure is about.
+    /// The length of the window, in seconds.
     private static let window = 10
-    /// Seconds between two points of a chart, and those that are remembered for it.
+    /// The seconds between chart points. `memory` is the number of seconds of history.
     private static let step = 2
     private static let memory = TrafficSample.shown * step
 
     private struct Sample: Sendable {
-        /// Since the start.
+        /// The total since startup.
         var questions: UInt64
         var answers: [UInt64]
     }
 
     private let dns: DNSServerService
-    /// One for each second, the newest last.
+    /// One sample per second, oldest first.
     private let samples = Mutex<[Sample]>([])
 
     init(_ dns: DNSServerService) { self.dns = dns }
@@ -31,7 +31,7 @@ final class QueryRate: Service, ServerPart {
 
     private func sample() {
         let total = dns.totals.values.first { $0.name == "queries" }?.value ?? 0
-        // What others had to be asked for says more of them than of this node.
+        // Exclude forwarded queries, whose latency reflects the upstreams more than this node.
         let sample = Sample(questions: total, answers: dns.latency.own.answers)
         samples.withLock { samples in
             samples.append(sample)
@@ -48,11 +48,11 @@ final class QueryRate: Service, ServerPart {
         ]
     }
 
-    /// The last minutes, for the charts of the dashboard.
+    /// The last few minutes of traffic, for the dashboard's charts.
     var history: [TrafficSample] {
         let samples = samples.withLock { $0 }
         let first = max(0, samples.count - Self.memory)
-        // Points stay where they are when a second is added: they are those of the newest one's row.
+        // Count back from the newest sample, so that it is always the last point.
         return (first..<samples.count).filter { (samples.count - 1 - $0) % Self.step == 0 }.map {
             Self.traffic(samples, at: $0)
         }
@@ -71,10 +71,10 @@ final class QueryRate: Service, ServerPart {
 }
 
 extension LatencyCounts {
-    /// The time within which a share of answers was given, as Prometheus estimates it: evenly spread within each range.
-    /// Nil when there were none.
+    /// Estimates a latency quantile in milliseconds by linear interpolation within buckets, as Prometheus does. Returns
+    /// nil if there are no samples.
     ///
-    /// - Parameter answers: counted in the ranges of `bounds`.
+    /// - Parameter answers: The number of responses in each bucket of `bounds`.
     static func milliseconds(of share: Double, among answers: [UInt64]) -> Double? {
         let wanted = Double(answers.reduce(0, &+)) * share
         guard wanted > 0 else { return nil }

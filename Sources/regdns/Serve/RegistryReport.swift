@@ -6,15 +6,14 @@ import Logging
 import RegistryStore
 import ServiceLifecycle
 
-/// What the registry says of itself: to the pages when they are asked for, and to the log once a second, which values
-/// are skipped and which registrations have run out.
+/// Reports the registry's status and metrics, and logs skipped values and expired instances once a second.
 struct RegistryReport: Service, ServerPart {
     private let registry: Registry
     private let settings: ServeSettings
     private let ends = LeaseEnds()
     private let logger: Logger
 
-    /// Values told per second; what is more is told as a number.
+    /// The maximum number of skipped values logged individually per second. The rest are logged as a count.
     static let valuesToldPerSecond = 10
 
     init(_ registry: Registry, _ settings: ServeSettings, logger: Logger) {
@@ -34,13 +33,13 @@ struct RegistryReport: Service, ServerPart {
         }
     }
 
-    /// What the log has said of skipped values.
+    /// The skipped values that have already been logged.
     private struct Told {
         var total = 0
         var values: Set<SkippedValue> = []
     }
 
-    /// Logs each value that is skipped once.
+    /// Logs each newly skipped value once.
     private func tellSkipped(_ told: inout Told) {
         let total = registry.counts().skippedValuesTotal
         guard total > told.total else { return }
@@ -61,7 +60,7 @@ struct RegistryReport: Service, ServerPart {
         told.values = Set(current)
     }
 
-    /// `domain` is the first of several, which is all that programs of the first release ask for.
+    /// `domain` is the first domain, which is the only field that clients of the first release read.
     var facts: [Fact] {
         let domains = settings.tenants.own.domains.map(\.textWithoutFinalDot)
         let all = domains.count > 1 ? [(name: "domains", value: domains.joined(separator: ","))] : []

@@ -1,7 +1,7 @@
 import HTTPServer
 import RegistryStore
 
-/// What the settings say of registrations: how long they live over HTTP, and how many a namespace may hold.
+/// Applies reloaded settings for lease durations and namespace capacity.
 struct RegistryRules: ServerPart {
     let registry: Registry
     let leases: LeasePolicy
@@ -20,7 +20,7 @@ struct RegistryRules: ServerPart {
 }
 
 extension ServeSettings {
-    /// How long registrations of the HTTP dialects live.
+    /// The default, minimum and maximum lease of instances registered through the HTTP APIs.
     var leaseBounds: LeasePolicy.Bounds {
         LeasePolicy.Bounds(
             usual: leaseDefault.wholeMilliseconds, shortest: leaseMin.wholeMilliseconds,

@@ -3,7 +3,7 @@ import HTTPServer
 import RegistryStore
 import Replication
 
-/// The replication as the cluster door, health and metrics see it.
+/// Exposes replication to the cluster API, the status endpoints and metrics.
 struct ReplicationDoor: ReplicationControl, ServerPart {
     let service: ReplicationService
     let node: GossipNode
@@ -59,7 +59,7 @@ extension GossipService {
 }
 
 extension ReplicationStatus {
-    /// What is wrong although the node answers.
+    /// Replication problems that do not stop the node from serving.
     var degradations: [OperationsDoor.Degradation] {
         var list: [OperationsDoor.Degradation] = []
         func add(_ why: String) { list.append(.init(what: "replication", why: why)) }
@@ -84,7 +84,7 @@ extension ReplicationStatus {
 
     private static let dayMilliseconds: Int64 = 86_400_000
 
-    /// - Parameter offset: the others' clocks minus this node's, in milliseconds.
+    /// - Parameter offset: The peers' clocks minus this node's clock, in milliseconds.
     private static func text(_ offset: Int64) -> String {
         "\(Double(offset.magnitude) / 1_000) s \(offset > 0 ? "behind" : "ahead of")"
     }

@@ -3,7 +3,7 @@ import HTTPServer
 import RegistryStore
 import Replication
 
-/// The figures of the replication as Prometheus families.
+/// Converts replication statistics to Prometheus metric families.
 enum ReplicationMetrics {
     static func families(_ status: ReplicationStatus) -> [MetricFamily] {
         operations(status.counters) + repairs(status.counters) + streams(status.sync) + leases(status)

@@ -2,25 +2,26 @@ import Memberlist
 import RegistryStore
 import Replication
 
-/// The mark that tells a node's etcd revisions and lease ids from those of the others (`CommonRevisions`).
+/// The marker that distinguishes a node's etcd revisions and lease IDs from those of other nodes (see
+/// `CommonRevisions`).
 ///
-/// Nodes of the first release, which may be members as well, have it in another place of their revisions. Clients that
-/// come from there are refused with a greater one, and those that go there by that release's own rule. Only a node of
-/// it with the last mark takes our revisions for its own, and a client that comes to it waits in vain: `status` says
-/// so.
+/// Nodes of the first release may be in the same cluster, and store the marker in other bits of their revisions. A
+/// client that moves from such a node is refused with a greater revision, and one that moves to it is refused by that
+/// release's own rule. The exception is an old node with the highest marker: it mistakes our revisions for its own, so
+/// a client that moves to it waits forever. `regdns status` warns about this.
 enum RevisionMark {
-    /// As many as a revision has room for; 0 is that of a lone node.
+    /// All markers that fit in a revision. 0 is reserved for standalone nodes.
     static let all: ClosedRange<UInt8> = 1...255
 
-    /// The one that follows from a node's name.
+    /// Returns the marker derived from a node's name.
     static func preferred(of name: String) -> UInt8 {
         var hash = KeyedHash(.shared)
         hash.append(name)
         return UInt8(hash.value() % UInt64(all.count)) + all.lowerBound
     }
 
-    /// That mark, or another that is free. By lot, since others may look for one at the same time. There are fewer
-    /// members than marks, or two must share one.
+    /// Returns `preferred` if it is free, or else a random free marker, because other nodes may be choosing at the same
+    /// time. If all are taken, it returns `preferred` anyway.
     static func free(
         _ preferred: UInt8, besides taken: Set<UInt8>, random: inout some RandomNumberGenerator
     ) -> UInt8 {
@@ -30,20 +31,20 @@ enum RevisionMark {
 }
 
 extension GossipService {
-    /// How long the others are looked for before the mark is chosen, and how long they are told of it.
+    /// How long to wait for peer discovery before choosing a marker, and for each exchange that announces it.
     private static let patience: Duration = .milliseconds(1_500)
-    /// Marks that are tried.
+    /// The maximum number of markers to try.
     private static let tries = 8
-    /// Members that a choice is made known to before it stands.
+    /// The number of members that must hear of a marker before it is final.
     private static let witnesses = 3
 
-    /// Looks for the others, and chooses a mark that none of them has. To be called once, before clients are served.
+    /// Discovers the peers and chooses a marker that none of them uses. Call this once, before serving clients.
     ///
-    /// Nodes that start together do not know each other's choice. So each tells its own first, then exchanges views
-    /// with a few members, the same for all, and looks again: of two that chose the same the later one at such a
-    /// member hears of the earlier one, and takes another.
+    /// Nodes that start together do not know each other's choice. Each therefore advertises its marker, exchanges
+    /// member lists with the same few members, and checks again. If two chose the same marker, the later one to reach
+    /// such a member learns of the other and chooses again.
     ///
-    /// - Throws: when one of the others has this node's name.
+    /// - Throws: If another node has this node's name.
     func chooseRevisionMark() async throws(UserError) -> UInt8 {
         if replication.notReady != nil { await withPatience { [joiner] in _ = try? await joiner.step() } }
         do throws(UserError) {
@@ -65,7 +66,7 @@ extension GossipService {
         return mark
     }
 
-    /// The others that are there, by name.
+    /// Returns the other current members, ordered by name.
     private func others() async -> [(address: GossipAddress, mark: UInt8?)] {
         let members = (try? await node.members()) ?? []
         return members.filter { $0.name != node.name && !$0.state.isGone }.map {
@@ -73,7 +74,7 @@ extension GossipService {
         }
     }
 
-    /// Waits for something that takes its time where nobody answers; then it goes on by itself.
+    /// Runs `body` and waits for it for at most `patience`. After that, it continues in the background.
     private func withPatience(_ body: @escaping @Sendable () async -> Void) async {
         let work = Task { await body() }
         let (ended, end) = AsyncStream<Void>.makeStream()

@@ -2,7 +2,7 @@ import Dashboard
 import RegistryStore
 import ServiceLifecycle
 
-/// Remembers when things have changed, for those who look at the dashboard.
+/// Samples the registry's revision once a second, so that the dashboard can show when entries changed.
 struct RevisionWatch: Service, ServerPart {
     let registry: Registry
     let times = RevisionTimes()

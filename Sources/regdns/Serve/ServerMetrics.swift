@@ -4,7 +4,7 @@ import GRPC
 import HTTPAdmin
 import HTTPServer
 
-/// The figures of the parts as Prometheus families.
+/// Converts the counters of the DNS server, the forwarder and the etcd API to Prometheus metric families.
 enum ServerMetrics {
     static func dns(_ dns: DNSServerService) -> [MetricFamily] {
         let values = dns.totals.values
@@ -238,7 +238,7 @@ enum ServerMetrics {
         ]
     }
 
-    /// Of the HTTP port, where HTTP/2 carries no gRPC calls.
+    /// Returns the HTTP/2 metrics of the HTTP port, which serves no gRPC calls.
     static func http2(_ counters: GRPCCounters) -> [MetricFamily] {
         [
             MetricFamily(

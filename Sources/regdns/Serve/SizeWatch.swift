@@ -1,18 +1,18 @@
-/// Sees whether a cluster has as many members as it should.
+/// Detects when a cluster falls below its expected size, and when it recovers.
 struct SizeWatch: Sendable {
     enum News: Hashable, Sendable {
-        /// Fewer members than wanted: one for each number that there were.
+        /// The cluster is too small. Reported again whenever the member count changes.
         case missing(present: Int)
         case whole
     }
 
     let wanted: Int
-    /// The number told of last; nil while nothing is missing.
+    /// The last reported member count, or nil while no members are missing.
     private var told: Int?
 
     init(wanted: Int) { self.wanted = wanted }
 
-    /// - Parameter present: members that are there now, this node included.
+    /// Records the current number of members, including this node, and returns the event to report, if any.
     mutating func look(_ present: Int) -> News? {
         guard present < wanted else { return told.take() == nil ? nil : .whole }
         guard told != present else { return nil }

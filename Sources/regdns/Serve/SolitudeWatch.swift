@@ -1,11 +1,11 @@
-/// Sees a node that is alone where others should be, or will be so after its next restart. It serves all the same.
+/// Detects a node that is unexpectedly alone, or that would be after a restart. Such a node still serves.
 struct SolitudeWatch: Sendable {
     enum Trouble: Hashable, Sendable {
-        /// Settings name others, and none has been there since the start.
+        /// Seed nodes are configured, but no peer has been seen since startup.
         case nobodyAnswers
-        /// The last run knew others, no setting names any, and none has been there since the start.
+        /// The previous run had peers, but no seed nodes are configured and no peer has been seen since startup.
         case nobodyIsNamed
-        /// Others are there, and a restart would know of none.
+        /// The node has peers, but could not find them after a restart.
         case willForget
 
         var text: String {
@@ -23,11 +23,11 @@ struct SolitudeWatch: Sendable {
         }
     }
 
-    /// Whether settings say where others are.
+    /// Whether the settings list seed nodes or another way to discover peers.
     let isTold: Bool
-    /// Whether known peers are kept over a restart.
+    /// Whether known peers are persisted across restarts.
     let remembers: Bool
-    /// Whether the last run knew any.
+    /// Whether the previous run had any peers.
     let knewPeers: Bool
     private var hasPeers = false
     private(set) var trouble: Trouble?
@@ -38,8 +38,7 @@ struct SolitudeWatch: Sendable {
         self.knewPeers = knewPeers
     }
 
-    /// - Parameter present: members that are there now, this node included.
-    /// - Returns: what is new and wrong.
+    /// Records the current number of members, including this node, and returns a problem if it is new.
     mutating func look(_ present: Int) -> Trouble? {
         hasPeers = hasPeers || present > 1
         let now: Trouble? =

@@ -2,21 +2,22 @@ import EtcdAPI
 import GRPC
 import RegistryStore
 
-/// A store elsewhere, with what the server gets beside its copy.
+/// An external store, with its TLS configuration and any etcd-specific access.
 struct StoreConnection: Sendable {
     let store: any ExternalStore
-    /// Nil when nothing of it is encrypted.
+    /// Nil if the connection does not use TLS.
     var tls: StoreTLS?
-    /// Nil for stores that are no etcd.
+    /// Nil unless the store is etcd.
     var etcd: EtcdClientsAccess?
 }
 
-/// What only an etcd cluster gives to clients of this node's etcd port.
+/// Access to an external etcd cluster on behalf of the clients of this node's etcd port.
 struct EtcdClientsAccess: Sendable {
-    /// The v3 services, as the cluster itself answers them.
+    /// The v3 gRPC services, proxied to the cluster.
     let v3: GRPCRoutes
-    /// Where the keys of other namespaces than the default one lie among them.
+    /// The key range that holds the data of namespaces other than the default one.
     let othersKeys: KeyRange
-    /// All keys of the cluster, for v2 clients that keep others beside the names; nil where that is not allowed.
+    /// A mirror of all the cluster's keys, for v2 clients that store keys outside the path prefix. Nil if that is not
+    /// allowed.
     let wide: WideKeyspace?
 }

@@ -2,7 +2,7 @@ import Logging
 import Synchronization
 import TLS
 
-/// What takes other certificates for connections that come.
+/// A TLS configuration whose certificates can be replaced for future connections.
 protocol RenewableTLS: Sendable {
     func renew(_ parts: TLSParts) throws(TLSPartError)
 }
@@ -10,25 +10,25 @@ protocol RenewableTLS: Sendable {
 extension ClientTLS: RenewableTLS {}
 extension ServerTLS: RenewableTLS {}
 
-/// One side of TLS connections, with the files that its certificates come from.
+/// A client or server TLS configuration that is loaded from files and can be reloaded.
 final class TLSFromFiles<Side: RenewableTLS>: Sendable {
     private struct State {
         var followed: FollowedFiles
-        /// When the certificate in use ends, in seconds since 1970; nil when there is none.
+        /// The current certificate's expiry time in Unix seconds, or nil if there is no certificate.
         var end: Int64?
-        /// Why the files were not taken when they were read last.
+        /// The error from the last reload.
         var problem: UserError?
-        /// The files were not taken once, and somebody may still be writing them.
+        /// Whether a reload failed on files that may still be being written, and must be retried.
         var isDoubtful = false
     }
 
     let side: Side
     let files: CertificateFiles
-    /// What the connections lead to, for the log.
+    /// What the connections are for, as named in log messages.
     private let purpose: String
     private let state: Mutex<State>
 
-    /// Reads the files.
+    /// Loads the files and builds the configuration with `make`.
     init(
         _ files: CertificateFiles, for purpose: String, _ make: (TLSParts) throws(TLSPartError) -> Side
     ) throws(UserError) {
@@ -44,21 +44,21 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
         }
     }
 
-    /// Why the files were not taken when they were read last; nil when they were.
+    /// The error from the last reload, or nil if it succeeded.
     var problem: String? { state.withLock { $0.problem?.place } }
 
     var certificateEnd: Int64? { state.withLock { $0.end } }
 
-    /// Reads the files again if they have changed. What is wrong with them counts when it is still wrong the next time.
+    /// Reloads the files if they have changed. An error is reported only if it persists until the next call.
     func look(_ logger: Logger) {
         let (haveChanged, isDoubtful) = state.withLock { ($0.followed.haveChanged, $0.isDoubtful) }
         if haveChanged || isDoubtful { reload(logger, isSure: isDoubtful && !haveChanged) }
     }
 
-    /// Reads the files again, for the connections that come. Those that are broken leave everything as it was; the log
-    /// is told once.
+    /// Reloads the files for future connections. If they are invalid, the current certificates stay in use and the
+    /// error is logged once.
     ///
-    /// - Parameter isSure: false for files that may be half written.
+    /// - Parameter isSure: Whether the files are known to be completely written. If not, an error is not reported yet.
     func reload(_ logger: Logger, isSure: Bool = true) {
         var followed = FollowedFiles()
         do throws(UserError) {
@@ -87,11 +87,11 @@ final class TLSFromFiles<Side: RenewableTLS>: Sendable {
     }
 }
 
-/// TLS to the store.
+/// The TLS configuration for connections to the external store.
 typealias StoreTLS = TLSFromFiles<ClientTLS>
 
 extension StoreTLS {
-    /// - Parameter protocols: what is spoken over TLS, as ALPN names it.
+    /// - Parameter protocols: The ALPN protocol names to offer.
     convenience init(_ files: CertificateFiles, protocols: [String]) throws(UserError) {
         try self.init(files, for: "the store") { (parts) throws(TLSPartError) in
             try ClientTLS(parts, protocols: protocols)

@@ -1,14 +1,14 @@
 import DNSServer
 import DNSWire
 
-/// One zone as its files had it when they were read, ready to be served.
+/// A zone that has been parsed and prepared for serving.
 struct ZoneFile: Sendable {
     let origin: OwnerName
     let serial: UInt32
     let warnings: [ZoneFileProblem]
     let served: ServedZone
 
-    /// Takes as long as the zone is large.
+    /// Prepares the zone, which takes time proportional to its size.
     init(_ zone: Zone, _ view: DNSView) {
         origin = zone.origin
         serial = zone.soa.serial
@@ -17,17 +17,18 @@ struct ZoneFile: Sendable {
     }
 }
 
-/// What came of reading the files of one zone.
+/// The result of reading one zone's files.
 struct ZoneReading: Sendable {
-    /// The file, and those that it includes.
+    /// The zone file and the files that it includes.
     private(set) var files = FollowedFiles()
     let zone: Result<ZoneFile, UserError>
-    /// The zone's name, also of a file that cannot be used; nil when nobody can say.
+    /// The zone's name, even if the file is invalid. Nil if it cannot be determined.
     let apex: OwnerName?
-    /// Whether the file was gone when it was looked for. Some editors take one away before they write the next.
+    /// Whether the file was missing in the last scan. It is dropped only if it is still missing in the next one,
+    /// because some editors delete a file before writing the new version.
     var isGone = false
 
-    /// Reads the files. A zone whose files hold what they held stays the one it was.
+    /// Reads and parses the files, or reuses the zone in `known` if their content is unchanged.
     init(_ source: ZoneSource, _ view: DNSView, after known: ZoneReading? = nil) {
         if let known, case .success = known.zone,
             let files = known.files.withSameContent(maxBytes: ZoneFileParser.fileOctetsMax)

@@ -5,23 +5,23 @@ import Logging
 import ServiceLifecycle
 import Synchronization
 
-/// The zone files of `--zones` and `--zone`: read at the start, and again when one changes or when told to.
+/// Loads the zone files of `--zones` and `--zone` at startup, and reloads them when they change or on SIGHUP.
 ///
-/// What is wrong with a file is logged and shown as a degradation until it is mended; `ZoneSelection` says what is
-/// served meanwhile.
+/// An invalid file is logged and reported as a degradation until it is fixed. `ZoneSelection` decides what is served in
+/// the meantime.
 final class ZoneFiles: Service, ServerPart {
-    /// What was seen last; only one thread at a time changes it.
+    /// The result of the last scan. Only one thread at a time modifies it.
     private struct State {
         var folder: ZoneFolder?
-        /// Why the folder cannot be read now.
+        /// The error that currently prevents reading the directory.
         var absence: UserError?
-        /// What its user should know of it.
+        /// Warnings about the directory's contents.
         var complaints: [UserError] = []
         var readings: [ZoneSource: ZoneReading] = [:]
         var selection = ZoneSelection()
     }
 
-    /// The most problems that are shown one by one.
+    /// The maximum number of problems that are listed individually.
     private static let shownMax = 20
 
     private let wantedPlaces: Mutex<ZonePlaces>
@@ -42,7 +42,7 @@ final class ZoneFiles: Service, ServerPart {
 
     var degradations: [OperationsDoor.Degradation] { problems.map { .init(what: "zones", why: $0) } }
 
-    /// What is wrong with the files now.
+    /// The current problems with the zone files.
     private var problems: [String] {
         let state = state.withLock { $0 }
         var all = state.absence.map { ["\($0.place); still serving the previously loaded zones"] } ?? []
@@ -52,7 +52,7 @@ final class ZoneFiles: Service, ServerPart {
         return Array(all.prefix(Self.shownMax)) + ["\(all.count - Self.shownMax) more (see the log)"]
     }
 
-    /// Reads all files before anything is served. Only a folder that cannot be read is an error.
+    /// Loads all files before the server starts serving. Throws only if the directory cannot be read.
     func loadFirst() throws(UserError) {
         var next = State()
         let places = places
@@ -61,9 +61,9 @@ final class ZoneFiles: Service, ServerPart {
         settle(next, after: nil, all: true)
     }
 
-    /// Reads everything as the start would, and keeps nothing. Any problem of a file is an error.
+    /// Validates all files without serving them. Unlike at startup, any invalid file is an error.
     ///
-    /// - Returns: what the user should know all the same.
+    /// - Returns: Warnings that do not prevent loading.
     static func check(_ places: ZonePlaces) throws(UserError) -> [UserError] {
         let folder = try places.folder.map { path throws(UserError) in try ZoneFolder(path, places) }
         var owners: [OwnerName: ZoneSource] = [:]
@@ -79,7 +79,7 @@ final class ZoneFiles: Service, ServerPart {
         return warnings
     }
 
-    /// As at the start, a folder that cannot be read is an error, and a file is not.
+    /// As at startup, an unreadable directory is an error, but an invalid file is not.
     func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step? {
         guard change.concerns(AnswerSettings.zones.spec, AnswerSettings.zone.spec) else { return nil }
         let next = change.settings.zones
@@ -92,16 +92,17 @@ final class ZoneFiles: Service, ServerPart {
 
     func run() async throws { try await follower.run { self.look(all: $0) } }
 
-    /// Has all files read again. What is as it was stays as it is served.
+    /// Requests a reload of all files. Unchanged zones are not rebuilt.
     func reload() async { follower.lookNow(all: true) }
 
-    // MARK: The reading thread
+    // MARK: Scanning on the polling thread
 
     private func sources(_ places: ZonePlaces, _ state: State) -> [ZoneSource] {
         places.named.map(ZoneSource.init) + (state.folder?.sources ?? [])
     }
 
-    /// Reads what changed since it was read last, or all files. Returns whether a file has just gone.
+    /// Reads the changed files, or all of them. Returns whether a file has just disappeared, which calls for an early
+    /// rescan.
     private func look(all: Bool) -> Bool {
         let (places, old) = (places, state.withLock { $0 })
         if places.isEmpty, old.readings.isEmpty, old.folder == nil { return false }
@@ -109,7 +110,7 @@ final class ZoneFiles: Service, ServerPart {
         do throws(UserError) {
             try lookIntoFolder(places, &next, all: all)
         } catch {
-            // The folder may come back; what was loaded is served on.
+            // The directory may come back, so keep serving the loaded zones.
             next.absence = error
         }
         next.readings = [:]
@@ -142,7 +143,7 @@ final class ZoneFiles: Service, ServerPart {
         return !gone.isEmpty
     }
 
-    /// Notes what is in the folder now.
+    /// Lists the directory and stores the result in `next`.
     private func lookIntoFolder(_ places: ZonePlaces, _ next: inout State, all: Bool) throws(UserError) {
         guard let path = places.folder else {
             (next.folder, next.absence, next.complaints) = (nil, nil, [])
@@ -157,7 +158,7 @@ final class ZoneFiles: Service, ServerPart {
         }
         next.folder = folder
         next.absence = nil
-        // Files that are left out are looked into when one comes or goes, not every time.
+        // Inspect skipped files only when the listing changes, not on every scan.
         guard all || before?.isLike(folder) != true else { return }
         next.complaints = folder.complaints
         guard !folder.others.isEmpty, before?.others != folder.others else { return }
@@ -168,7 +169,7 @@ final class ZoneFiles: Service, ServerPart {
             metadata: ["folder": "\(path)", "files": "\(names.joined(separator: ", "))"])
     }
 
-    /// Decides what is served, and serves it.
+    /// Selects the zones to serve and publishes them to the view.
     private func settle(_ state: State, after old: ZoneSelection?, all: Bool) {
         var next = state
         next.selection = ZoneSelection(state.readings, after: old, checksAll: all, view)
@@ -181,7 +182,7 @@ final class ZoneFiles: Service, ServerPart {
         keep(next)
     }
 
-    /// Keeps what was seen, and logs what is wrong unless it was so before.
+    /// Stores the new state and logs any new problems.
     private func keep(_ next: State) {
         let old = state.withLock { state in
             defer { state = next }

@@ -4,20 +4,20 @@ import FoundationEssentials
 import Persistence
 import TextFiles
 
-/// What is in the folder of `--zones`, by the names of its files.
+/// A listing of the `--zones` directory, classified by file name.
 struct ZoneFolder: Sendable {
     let path: String
-    /// Where it was named.
+    /// The flag or variable that configured the directory, for error messages.
     private let place: String
-    /// The folder itself, behind links.
+    /// The identity of the directory, after resolving symbolic links.
     private let trace: FileTrace?
     private(set) var sources: [ZoneSource] = []
-    /// Names of what is not read, in their order. Hidden names are nobody's concern: a ConfigMap's folder has some.
+    /// The sorted names of skipped files. Hidden files are omitted, because ConfigMap volumes contain some.
     private(set) var others: [String] = []
-    /// Whether `--zone` names files of this folder.
+    /// Whether `--zone` refers to any file in this directory.
     private let hasNamed: Bool
 
-    /// - Parameter places: what `--zone` names is not read a second time.
+    /// - Parameter places: The zone settings. Files listed in `--zone` are excluded, so that they are not loaded twice.
     init(_ path: String, _ places: ZonePlaces) throws(UserError) {
         self.path = path
         place = places.folderPlace
@@ -33,7 +33,7 @@ struct ZoneFolder: Sendable {
         let firsts = Set(zones)
         for (name, kind) in kinds {
             switch kind {
-            // More databases are called `registry.db` than zone files are.
+            // A name like `registry.db` is more likely to be a database than a zone file, so check the content.
             case .zone(let zone, _) where zone.labelCount == 1 && name.hasSuffix(".db") && !holdsZone(file(name)):
                 others.append(name)
             case .zone(let zone, let second):
@@ -62,7 +62,7 @@ struct ZoneFolder: Sendable {
 
     private func file(_ name: String) -> String { path.hasSuffix("/") ? path + name : path + "/" + name }
 
-    /// What a file is called in the folder; nil when it lies elsewhere.
+    /// Returns the name of `file` within `folder`, or nil if it is in another directory.
     private static func name(of file: String, in folder: FileTrace?) -> String? {
         let start = file.lastIndex(of: "/").map(file.index(after:)) ?? file.startIndex
         let parent = FileTrace(start == file.startIndex ? "." : String(file[..<start]))
@@ -70,22 +70,22 @@ struct ZoneFolder: Sendable {
         return String(file[start...])
     }
 
-    /// Whether an empty folder has come in place of one with zones: what is mounted there may be away.
+    /// Returns whether a directory with zones was replaced by one without, as happens when a volume is unmounted.
     func isEmptied(_ before: ZoneFolder) -> Bool {
         guard sources.isEmpty, !before.sources.isEmpty, let trace, let old = before.trace else { return false }
         return !trace.isSame(as: old)
     }
 
-    /// Whether the same files are there, by their names.
+    /// Returns whether both listings have the same file names.
     func isLike(_ other: ZoneFolder) -> Bool { sources == other.sources && others == other.others }
 
-    // MARK: What is left out
+    // MARK: Skipped files
 
-    /// How many files are looked into, and how far.
+    /// The maximum number of skipped files to inspect and, below, the number of bytes read from each.
     private static let looksMax = 100
     private static let lookOctets = 1 << 16
 
-    /// What its user should know: files that look like zones and are not read, or that there are none at all.
+    /// Warnings about skipped files that look like zone files, and about a directory without any.
     var complaints: [UserError] {
         var list = others.filter { ZoneFileName($0) == .other }.prefix(Self.looksMax).filter { holdsZone(file($0)) }
             .map { name in

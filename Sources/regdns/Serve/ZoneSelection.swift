@@ -1,30 +1,33 @@
 import DNSServer
 import DNSWire
 
-/// What is served of what the zone files hold. Each zone comes from one file, and a file that cannot be used costs its
-/// own zone alone: what it held before is served on; without that the zone is answered SERVFAIL.
+/// Decides which zones to serve, given the results of reading the zone files.
+///
+/// Each zone comes from one file, and an invalid file affects only its own zone. The previous version of that zone is
+/// served if there is one. Otherwise, queries for the zone get SERVFAIL.
 struct ZoneSelection: Sendable {
     struct Problem: Hashable, Sendable, CustomStringConvertible {
         let error: UserError
-        /// What it means for who asks.
+        /// The consequence for clients.
         var effect: String
 
         var description: String { PlainText.oneLine("\(error.place); \(effect)") }
     }
 
     private(set) var zones: [ZoneSource: ZoneFile] = [:]
-    /// Zones that no usable file has.
+    /// Placeholders that return SERVFAIL for zones without a usable file.
     private(set) var unknown: [OwnerName: ServedZone] = [:]
     private(set) var problems: [ZoneSource: Problem] = [:]
-    /// Files with names that registrations have, too. That may end without a change of the files.
+    /// Files with a CNAME that conflicts with a registered instance. The conflict can end without any change to the
+    /// file.
     private(set) var conflicts: Set<ZoneSource> = []
 
-    /// Nothing.
+    /// Creates an empty selection.
     init() {}
 
     /// - Parameters:
-    ///   - previous: nil at the start.
-    ///   - checksAll: whether zones that are served already are compared with the registrations again.
+    ///   - previous: The previous selection, or nil at startup.
+    ///   - checksAll: Whether zones that are already served are checked again for conflicts with instances.
     init(
         _ readings: [ZoneSource: ZoneReading], after previous: ZoneSelection?, checksAll: Bool, _ view: DNSView
     ) {
@@ -46,7 +49,8 @@ struct ZoneSelection: Sendable {
                 }
                 conflicts.insert(source)
                 problems[source] = Problem(error: Self.conflict(source, name), effect: "")
-                // At the start nobody knows which came first, and the zone was served if it was the file.
+                // At startup it is unknown which came first. If it was the file, the zone was being served, so serve
+                // it.
                 if previous == nil { chosen = new }
             }
             if let chosen, owners[chosen.origin] == nil {
@@ -61,7 +65,8 @@ struct ZoneSelection: Sendable {
         }
     }
 
-    /// Who has had a zone goes before who claims it, and whose file is gone comes last.
+    /// Orders files by priority: those that already serve their zone, then new claimants, then files that have
+    /// disappeared.
     private static func inOrder(
         _ readings: [ZoneSource: ZoneReading], _ previous: ZoneSelection?
     ) -> [(source: ZoneSource, reading: ZoneReading)] {
@@ -81,7 +86,7 @@ struct ZoneSelection: Sendable {
             remedy: "rename one of them")
     }
 
-    /// Says what a problem leads to, and has a zone that nobody can serve answered SERVFAIL.
+    /// Describes the consequence of a file's problem, and adds a SERVFAIL placeholder if no file can serve its zone.
     private mutating func effect(
         of source: ZoneSource, _ reading: ZoneReading?, _ owners: [OwnerName: ZoneSource], _ previous: ZoneSelection?,
         _ view: DNSView
@@ -97,7 +102,7 @@ struct ZoneSelection: Sendable {
         return "the file is not loaded, so queries for \(apex) get SERVFAIL"
     }
 
-    /// All zones for the view, in an order that does not change.
+    /// All zones to publish to the view, in a stable order.
     var served: [ServedZone] {
         zones.sorted { $0.key < $1.key }.map(\.value.served) + unknown.sorted { $0.key < $1.key }.map(\.value)
     }

@@ -2,15 +2,15 @@ import DNSServer
 import DNSWire
 import TextFiles
 
-/// A zone that the settings or a file's name tell of, and its file.
+/// A zone file and the zone that it is expected to contain, according to `--zone` or its file name.
 struct ZoneSource: Hashable, Sendable {
     let file: String
-    /// What names in the file are relative to until its `$ORIGIN`. Nil: the file's name does not say.
+    /// The initial origin, which applies until the file's `$ORIGIN`. Nil if the file name does not identify a zone.
     let zone: OwnerName?
-    /// Whether `--zone` says so: the file may hold no other zone.
+    /// Whether the file is listed in `--zone`, in which case it must contain exactly that zone.
     let isNamed: Bool
 
-    /// In a folder of zones.
+    /// Creates a source for a file in the `--zones` directory.
     init(file: String, zone: OwnerName?) {
         self.file = file
         self.zone = zone
@@ -23,7 +23,8 @@ struct ZoneSource: Hashable, Sendable {
         isNamed = true
     }
 
-    /// The file's octets. All files that belong to the zone are read through `files`, so that they are followed.
+    /// Returns the file's content. All of a zone's files are read through `files`, so that changes to them are
+    /// detected.
     func read(_ files: inout FollowedFiles) throws(UserError) -> [UInt8] {
         do {
             return try files.readText(file, maxBytes: ZoneFileParser.fileOctetsMax)
@@ -34,7 +35,7 @@ struct ZoneSource: Hashable, Sendable {
         }
     }
 
-    /// The zone that the octets hold, with the files that they include.
+    /// Parses the zone in `octets`, reading any files that it includes.
     func parse(_ octets: [UInt8], _ files: inout FollowedFiles) throws(UserError) -> Zone {
         let found: Zone
         do {
@@ -63,14 +64,14 @@ struct ZoneSource: Hashable, Sendable {
         return found
     }
 
-    /// The zone that a file is for which cannot be used; nil when nobody can say.
+    /// Returns the zone that an invalid file was meant for, or nil if that cannot be determined.
     func zone(ofBroken octets: [UInt8]) -> OwnerName? {
         if isNamed { return zone }
         let apex = ZoneFileParser.apex(octets, origin: zone ?? .root)
         return apex == .root && zone == nil ? nil : apex ?? zone
     }
 
-    /// The error of a file whose zone another one has.
+    /// Returns the error for a zone that another file already defines.
     func clash(over zone: OwnerName, with other: ZoneSource) -> UserError {
         UserError(
             what: file, why: "zone \(zone) is already defined in \(other.file)", remedy: "remove one of the files")
@@ -78,7 +79,7 @@ struct ZoneSource: Hashable, Sendable {
 }
 
 extension UserError {
-    /// A problem on a line of a zone file.
+    /// Creates an error for a problem on a line of a zone file.
     init(_ problem: ZoneFileProblem, remedy: String) {
         let value = problem.value.isEmpty ? "missing" : PlainText.quoted(problem.value)
         self.init(
@@ -88,7 +89,7 @@ extension UserError {
 }
 
 extension ZoneSource: Comparable {
-    /// What `--zone` names goes before the folder's.
+    /// Files listed in `--zone` sort before those found in the directory.
     static func < (a: ZoneSource, b: ZoneSource) -> Bool {
         if a.isNamed != b.isNamed { return a.isNamed }
         if a.file != b.file { return a.file < b.file }

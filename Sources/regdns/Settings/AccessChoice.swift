@@ -2,27 +2,27 @@ import Cryptography
 import TextFiles
 import Tokens
 
-/// Who requests act for, and how they have to come.
+/// The validated settings for authentication, HTTPS enforcement, trusted proxies and rate limits.
 struct AccessChoice: Sendable {
     enum Mode: String, Sendable {
         case none, trusted, jwt
     }
 
-    /// In the order in which they are asked.
+    /// The authentication modes, in the order in which they are tried.
     let modes: [Mode]
-    /// Nil when no mode checks any.
+    /// The JWT verification keys, or nil unless the `jwt` mode is enabled.
     let tokens: TokenFiles?
-    /// Of the operators' token.
+    /// The file that holds the operator token.
     let operatorToken: SecretFile?
-    /// Nil: without users.
+    /// The user file, or nil if there are no users.
     let users: UsersPlace?
     let requiresHTTPS: Bool
-    /// Nil: this machine's alone.
+    /// The networks of trusted proxies. If nil, only loopback is trusted.
     let trustedProxies: [NetworkText]?
-    /// Nil: any number.
+    /// The rate limit per namespace, or nil for no limit.
     let requestsPerSecond: Int?
 
-    /// Whether there is one tenant, and everybody is.
+    /// Whether authentication is disabled, so that all clients share one namespace.
     var isOpen: Bool { modes == [.none] }
 
     init(_ values: SettingValues) throws(UserError) {
@@ -38,7 +38,7 @@ struct AccessChoice: Sendable {
         requestsPerSecond = values.value(RegistrySettings.namespaceRate).flatMap { $0 > 0 ? $0 : nil }
     }
 
-    /// The operators' token as it is now.
+    /// Reads and validates the operator token.
     static func operatorToken(_ file: SecretFile) throws(UserError) -> SecretOctets {
         let token = try file.read()
         guard token.allSatisfy({ (0x21...0x7e).contains($0) }) else {
@@ -47,7 +47,7 @@ struct AccessChoice: Sendable {
         return SecretOctets(token)
     }
 
-    // MARK: What its user may not have meant
+    // MARK: Warnings
 
     static func warnings(_ values: SettingValues) -> [String] {
         let modes = values.list(AccessSettings.auth)
@@ -74,7 +74,7 @@ struct AccessChoice: Sendable {
         return lines
     }
 
-    /// Listeners beyond this machine, where nobody proves who he is.
+    /// Returns a warning for each non-loopback listener that does not authenticate its clients.
     static func openDoors(_ doors: KeyValuePairs<String, [SocketEndpoint]>, _ values: SettingValues) -> [String] {
         let modes = values.list(AccessSettings.auth)
         let isTrusting = modes.contains("trusted")
@@ -88,9 +88,9 @@ struct AccessChoice: Sendable {
         }
     }
 
-    /// Refuses an HTTP listener that others reach although nobody is asked who he is, unless that is asked for.
+    /// Throws if a non-loopback HTTP listener has no authentication, unless `--insecure` is set.
     ///
-    /// Amalgam8's registry is open to all who reach it, and whoever sets its variable alone has it so: a warning.
+    /// Amalgam8's registry is open by default, so a listener configured through its variable only gets a warning.
     static func refuseOpenListener(_ listeners: [SocketEndpoint], _ values: SettingValues) throws(UserError) {
         guard values.list(AccessSettings.auth).contains("none"), values.value(AccessSettings.insecure) != true,
             let open = listeners.first(where: { !$0.isLoopback }), !values.isForeign(ListenerSettings.http.spec)
@@ -102,7 +102,7 @@ struct AccessChoice: Sendable {
     }
 }
 
-/// The file with the users of etcd's clients.
+/// The file that defines etcd users.
 struct UsersPlace: Sendable {
     let file: CertificateFiles.File
 
@@ -117,7 +117,7 @@ struct UsersPlace: Sendable {
         return String(decoding: try TextDecoder.decode(Array(lines.joined(separator: [0x0a]))), as: UTF8.self)
     }
 
-    /// The users as they are now.
+    /// Reads and parses the file.
     func read() throws(UserError) -> UserFile {
         let why: String
         do {
@@ -133,11 +133,12 @@ struct UsersPlace: Sendable {
     }
 }
 
-/// The files with the keys that tokens are checked with.
+/// The files with the keys that verify JWTs.
 struct TokenFiles: Sendable {
     private let secret: SecretFile?
     private let keys: CertificateFiles.File?
-    /// Whether tokens may be written `jwt.TOKEN`, as Amalgam8's manual has them: for those who bring its variable.
+    /// Whether tokens may be written as `jwt.TOKEN`, as in Amalgam8's manual. This is enabled when the secret comes
+    /// from Amalgam8's variable.
     let takesPrefix: Bool
     let requirements: ClaimRequirements
 
@@ -157,7 +158,7 @@ struct TokenFiles: Sendable {
         _ = try read()
     }
 
-    /// The keys as they are now.
+    /// Reads the keys from their files.
     func read() throws(UserError) -> TokenKeys {
         let shared = try secret.map { file throws(UserError) in TokenKey(secret: SecretOctets(try file.read())) }
         return TokenKeys((shared.map { [$0] } ?? []) + (try keys.map(Self.read)?.keys ?? []))

@@ -3,14 +3,14 @@ import DNSServer
 import DNSWire
 import NIOCore
 
-/// An IP address with a port, as flags name listeners and servers: `127.0.0.1:53`, `[::]:53`.
+/// An IP address and port, as written in flags for listeners and servers: `127.0.0.1:53`, `[::]:53`.
 struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
     /// The address in canonical text, without brackets. A link-local address includes its zone: `fe80::1%eth0`.
     let host: String
     let port: Int
     let isIPv6: Bool
 
-    /// Reads `IPv4:PORT`, `[IPv6]:PORT` and `localhost:PORT`; without a port `defaultPort` counts, when there is one.
+    /// Parses `IPv4:PORT`, `[IPv6]:PORT` or `localhost:PORT`. The port may be omitted if `defaultPort` is given.
     static func parse(_ text: String, defaultPort: Int? = nil) -> SocketEndpoint? {
         var host = Substring(text)
         var port = defaultPort
@@ -32,16 +32,16 @@ struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
         return SocketEndpoint(host: canonical, port: port, isIPv6: address.protocol == .inet6)
     }
 
-    /// The address for NIO; nil cannot happen for a parsed endpoint, and callers treat it as an unusable address.
+    /// The address as a `SocketAddress`. Never nil for a parsed endpoint; callers treat nil as an unusable address.
     var socketAddress: SocketAddress? { try? SocketAddress(ipAddress: host, port: port) }
 
-    /// An address as users write it.
+    /// Formats an address as `HOST:PORT`.
     static func text(of address: SocketAddress) -> String { address.hostPortText }
 
-    /// Whether only this machine can reach a listener there.
+    /// Whether this is a loopback address.
     var isLoopback: Bool { isIPv6 ? host == "::1" : host.hasPrefix("127.") }
 
-    /// Whether the address names an interface.
+    /// Whether the address has an IPv6 zone index, such as `%eth0`.
     var hasZone: Bool { host.contains("%") }
 
     var description: String { HostPort.text(host, port) }
@@ -53,7 +53,7 @@ struct SocketEndpoint: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// A listener flag's value: where to listen, or not at all.
+/// The value of a listener flag: an address, or `off`.
 enum ListenChoice: Hashable, Sendable, CustomStringConvertible {
     case off
     case endpoint(SocketEndpoint)
@@ -70,9 +70,9 @@ enum ListenChoice: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// A network in CIDR notation: `10.0.0.0/8`, `fd00::/8`; a bare address is a network of one.
+/// A network in CIDR notation, such as `10.0.0.0/8` or `fd00::/8`. A bare address is a single-host network.
 struct NetworkText: Hashable, Sendable, CustomStringConvertible {
-    /// 4 octets of an IPv4 address, or 16 of an IPv6 one.
+    /// The address: 4 bytes for IPv4 or 16 for IPv6.
     let octets: [UInt8]
     let prefixLength: Int
 
@@ -86,7 +86,7 @@ struct NetworkText: Hashable, Sendable, CustomStringConvertible {
         return NetworkText(octets: octets, prefixLength: length)
     }
 
-    /// Whether another one is a part of it.
+    /// Returns whether `other` lies entirely within this network.
     func contains(_ other: NetworkText) -> Bool {
         guard octets.count == other.octets.count, prefixLength <= other.prefixLength else { return false }
         let whole = prefixLength / 8

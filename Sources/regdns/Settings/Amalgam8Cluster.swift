@@ -1,8 +1,9 @@
-/// How the variables of Amalgam8's registry ask for a cluster: `A8_REPLICATION=true` is all that it needs.
+/// Maps the Amalgam8 registry's clustering variables to regdns settings. `A8_REPLICATION=true` alone enables
+/// clustering.
 enum Amalgam8Cluster {
     static let switchName = "A8_REPLICATION"
     private static let portName = "A8_REPLICATION_PORT"
-    /// Where its members listen unless they are told otherwise.
+    /// Amalgam8's default replication port.
     private static let port: UInt16 = 6_100
 
     static let gossip = [
@@ -10,13 +11,13 @@ enum Amalgam8Cluster {
             guard isOn(text) else { return nil }
             return "0.0.0.0:\(environment[portName].flatMap { UInt16($0) } ?? port)"
         },
-        // Says nothing alone.
+        // The port variable has no effect without `A8_REPLICATION`.
         DropInVariable(portName) { _ in nil },
     ]
 
     static let directory = [
         DropInVariable("A8_CLUSTER_DIR"),
-        // Where the members of one machine find each other.
+        // The default directory, in which members on one host find each other.
         DropInVariable(switchName) { text, environment in
             isOn(text) ? (environment["TMPDIR"] ?? "/tmp") + "/sd-cluster" : nil
         },
@@ -24,6 +25,6 @@ enum Amalgam8Cluster {
 
     private static func isOn(_ text: String) -> Bool { ValueForm<Bool>.boolean.read(text) == true }
 
-    /// Whether these variables have asked for the gossip, rather than somebody who knows what it is here.
+    /// Returns whether gossip was enabled through Amalgam8's variables and not through a regdns setting.
     static func asks(_ values: SettingValues) -> Bool { values.isForeign(ClusterSettings.gossip.spec) }
 }

@@ -22,12 +22,13 @@ enum CatalogSettings: SettingSection {
         return UInt32(clamping: seconds)
     }
 
-    /// What a setting says. The first release took `off` and `false` for all of these texts, and nothing else.
+    /// Returns a setting's value, or nil for `off` and `false`, the only values that the first release accepted for
+    /// these settings.
     static func text(_ setting: Setting<String>, _ values: SettingValues) -> String? {
         values.value(setting).flatMap { ["off", "false"].contains($0) ? nil : $0 }
     }
 
-    /// What to say of settings that are given and mean nothing, for this reason.
+    /// Returns a "has no effect" warning, with `reason`, for each of `specs` that is set to a non-default value.
     static func warnings(_ specs: [SettingSpec], _ values: SettingValues, _ reason: String) -> [String] {
         specs.filter { spec in
             guard let entry = values.entry(spec.name) else { return false }
@@ -41,7 +42,8 @@ enum CatalogSettings: SettingSection {
 }
 
 extension CatalogSettings {
-    /// A setting of a later version that nothing reads yet; `off` and `false` are taken, for they ask for nothing.
+    /// Declares a setting that is reserved for a later version. Only `off` and `false` are accepted, since they request
+    /// nothing.
     static func later<Value>(
         _ name: String, _ placeholder: String, _ form: ValueForm<Value>, default defaultText: String? = nil,
         list: Bool = false, secret: Bool = false, variables: [DropInVariable] = [], _ help: String

@@ -1,9 +1,9 @@
 import TLS
 import TextFiles
 
-/// The PEM files that settings name for one side of TLS connections.
+/// The PEM files configured for a TLS client or server: CA bundle, certificate and private key.
 struct CertificateFiles: Sendable {
-    /// A file with the place that names it, for errors.
+    /// A file path, and the flag or variable that configured it, for error messages.
     struct File: Sendable {
         let place: String
         let path: String
@@ -23,7 +23,7 @@ struct CertificateFiles: Sendable {
     let certificate: File?
     let key: File?
 
-    /// More than any file of certificates has.
+    /// The maximum file size, which is far above that of any real certificate bundle.
     private static let bytesMax = 4 << 20
 
     init(
@@ -34,9 +34,9 @@ struct CertificateFiles: Sendable {
             flags: ("--\(certificate.spec.name)", "--\(key.spec.name)"))
     }
 
-    /// A certificate and its key are given both or not at all.
+    /// Throws unless the certificate and key are either both given or both omitted.
     ///
-    /// - Parameter flags: by which the two are given.
+    /// - Parameter flags: The names of their flags, for error messages.
     init(
         authorities: File?, certificate: File?, key: File?, flags: (certificate: String, key: String)
     ) throws(UserError) {
@@ -55,10 +55,10 @@ struct CertificateFiles: Sendable {
         }
     }
 
-    /// Any of the files; nil when none is given.
+    /// The first configured file, or nil if there is none.
     var first: File? { authorities ?? certificate ?? key }
 
-    /// Reads the files, which `followed` follows from then on.
+    /// Reads the files and tracks them in `followed`.
     func read(_ followed: inout FollowedFiles) throws(UserError) -> TLSParts {
         TLSParts(
             authorities: try Self.read(authorities, &followed), certificate: try Self.read(certificate, &followed),
@@ -76,7 +76,7 @@ struct CertificateFiles: Sendable {
         }
     }
 
-    /// For the connections of a client over HTTP/1.1, with the files as they are now.
+    /// Reads the files and returns a TLS configuration for an HTTP/1.1 client.
     func clientTLS() throws(UserError) -> ClientTLS {
         var followed = FollowedFiles()
         let parts = try read(&followed)
@@ -87,7 +87,7 @@ struct CertificateFiles: Sendable {
         }
     }
 
-    /// What is wrong with a file's content, under the name of what names it.
+    /// Converts an error in a file's content to one that names the file and its setting.
     func error(_ error: TLSPartError) -> UserError {
         let file =
             switch error.part {

@@ -2,7 +2,7 @@ import Basics
 import FoundationEssentials
 
 extension ValueForm where Value == String {
-    /// A URL that leads clients to a port of ours, as `scheme://host:port`; `http` where none is written.
+    /// A URL that is advertised to clients, normalised to `scheme://host:port`. The scheme defaults to `http`.
     static let clientURL = ValueForm(
         noun: "a URL that clients can connect to", example: "http://HOST:PORT such as http://10.0.0.1:2379"
     ) { text in
@@ -10,7 +10,7 @@ extension ValueForm where Value == String {
             let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme), parts.user == nil,
             ["", "/"].contains(parts.path), parts.query == nil, parts.fragment == nil,
             let port = parts.port, (1...65_535).contains(port), let host = parts.bareHost,
-            // An address that stands for all of them leads nowhere.
+            // Clients cannot connect to a wildcard address.
             !["0.0.0.0", "::"].contains(host), host.utf8.allSatisfy({ $0 < 0x7F && $0 != UInt8(ascii: "%") })
         else { return nil }
         return "\(scheme)://\(HostPort.text(host, port))"
@@ -18,7 +18,7 @@ extension ValueForm where Value == String {
 }
 
 extension URLComponents {
-    /// The host, an IPv6 address without its brackets; nil when there is none, or a text that no host is called.
+    /// The host, without brackets around an IPv6 address. Nil if it is missing or contains invalid characters.
     var bareHost: String? {
         guard let host, !host.isEmpty, !host.utf8.contains(where: { $0 <= 0x20 || "\"<>\\^`{|}".utf8.contains($0) })
         else { return nil }

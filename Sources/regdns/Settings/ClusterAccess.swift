@@ -6,7 +6,7 @@ import NIOHTTP1
 import TLS
 import TextFiles
 
-/// Where Kubernetes tells a pod of its API server, and gives it a token.
+/// The API server address and service account credentials that Kubernetes provides to a pod.
 struct ServiceAccount: Sendable {
     let folder: String
     let variables: @Sendable () -> [String: String]
@@ -18,7 +18,7 @@ struct ServiceAccount: Sendable {
     var tokenFile: String { folder + "/token" }
     var authorityFile: String { folder + "/ca.crt" }
 
-    /// Nil outside of a pod.
+    /// The API server's URL, or nil when not running in a pod.
     var server: String? {
         let variables = variables()
         guard let host = variables["KUBERNETES_SERVICE_HOST"], let port = variables["KUBERNETES_SERVICE_PORT"],
@@ -28,13 +28,14 @@ struct ServiceAccount: Sendable {
     }
 }
 
-/// How the API server of a cluster of Kubernetes is reached. Its files are read anew for each connection, and that with
-/// the token for each request: Kubernetes replaces them.
+/// The address and credentials of a Kubernetes API server.
+///
+/// Kubernetes rotates these files, so certificates are read again for each connection and the token for each request.
 struct ClusterAccess: Sendable {
-    /// A server with what its connections need.
+    /// An API server's address and TLS configuration.
     struct Server: Sendable {
         let origin: HTTPOrigin
-        /// Before the paths of the API, without a slash at its end.
+        /// The path prefix of all API requests, without a trailing slash.
         let prefix: String
         var tls: ClientTLS?
         var serverName: String?
@@ -46,14 +47,14 @@ struct ClusterAccess: Sendable {
     }
 
     private let place: Place
-    /// How errors name what says so.
+    /// The setting and its value, for error messages.
     private let name: String
     private let tokenFile: SecretFile?
     private let authority: CertificateFiles.File?
 
     private static let configMax = 1 << 20
 
-    /// - Parameter text: of `--catalog-kubernetes`.
+    /// - Parameter text: The value of `--catalog-kubernetes`.
     init(_ text: String, _ values: SettingValues, account: ServiceAccount) throws(UserError) {
         let setting = KubernetesSettings.server.spec
         name = "\(values.place(setting.name)) \(text)"
@@ -70,7 +71,7 @@ struct ClusterAccess: Sendable {
             place = .config(text)
         }
         let isURL = if case .server = place { true } else { false }
-        // A program that Amalgam8's variables were written for runs in a pod more often than not.
+        // Deployments that use Amalgam8's variables usually run in a pod, so default to the pod's CA bundle.
         let ownAuthority = CertificateFiles.File(place: name, path: account.authorityFile)
         let hasOwn =
             isInCluster || values.isForeign(setting) && FileManager.default.fileExists(atPath: ownAuthority.path)
@@ -88,7 +89,7 @@ struct ClusterAccess: Sendable {
                 what: other, why: "cannot be combined with the kubeconfig \(text)",
                 remedy: "set certificate-authority in the kubeconfig, or pass the URL of the API server")
         }
-        // What is wrong ends the start.
+        // Read everything once, so that errors abort startup.
         _ = try server()
         _ = try token()
     }
@@ -124,7 +125,7 @@ struct ClusterAccess: Sendable {
         }
     }
 
-    /// What requests carry; nil: nothing.
+    /// Returns the bearer token for requests, or nil if there is none.
     func token() throws(UserError) -> String? {
         // As with kubectl's --token, an explicit token overrides the kubeconfig.
         if let tokenFile { return try Self.token(in: tokenFile) }
@@ -154,7 +155,7 @@ struct ClusterAccess: Sendable {
         return headers
     }
 
-    /// The same for all who follow this cluster, whichever way they reach it: its authority, or else its address.
+    /// Returns bytes that identify the cluster regardless of how it is reached: its CA bundle, or else its address.
     func identity() throws(UserError) -> [UInt8] { try identifyingText().filter { $0 > 0x20 } }
 
     private func identifyingText() throws(UserError) -> [UInt8] {
@@ -169,14 +170,14 @@ struct ClusterAccess: Sendable {
         }
     }
 
-    /// For people.
+    /// The server URL or kubeconfig path, for display.
     var description: String {
         switch place {
         case .server(let text), .config(let text): text
         }
     }
 
-    /// What the operator should know.
+    /// A warning if the token would be sent over the network unencrypted.
     var warnings: [String] {
         guard let server = try? server(), !server.origin.isSecure, (try? token()) != nil,
             !server.origin.isOfThisMachine
@@ -238,7 +239,7 @@ struct ClusterAccess: Sendable {
 }
 
 extension HTTPOrigin {
-    /// Whether nothing that is sent there leaves this machine, as far as its name says.
+    /// Whether the host is a loopback address or `localhost`, judging by its name only.
     fileprivate var isOfThisMachine: Bool {
         SocketEndpoint.parse(authority, defaultPort: 80)?.isLoopback ?? false
     }

@@ -62,7 +62,7 @@ enum ClusterSettings: SettingSection {
         "gossip-epoch", "N", .integer(0...Int(UInt32.max)), note: "derived from the date",
         help: "Use this fixed epoch for the key derived from the passphrase, instead of a new one every 30 days.")
 
-    /// Those without which the others say nothing.
+    /// The settings that have no effect without `--gossip`.
     static let others = [
         advertise.spec, join.spec, joinDNS.spec, joinDirectory.spec, joinTimeout.spec, clusterName.spec, size.spec,
         minPeers.spec, profile.spec, dialect.spec, allowSkew.spec, preservation.spec, key.spec, keyFile.spec,

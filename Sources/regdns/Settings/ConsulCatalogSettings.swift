@@ -8,17 +8,17 @@ enum ConsulCatalogSettings {
         help: "File with a Consul ACL token that can read services and nodes.")
 
     static let all: [SettingSpec] = [flags.urls.spec] + others
-    /// Those that say nothing without a server.
+    /// The settings that have no effect without a server URL.
     static let others = flags.others + [token.spec]
 }
 
-/// Which Consul is mirrored.
+/// The validated settings of the Consul source.
 struct ConsulCatalogChoice: Sendable {
     let addresses: RegistryAddresses
-    /// Nil: none is sent.
+    /// The ACL token, or nil to send none.
     let token: String?
 
-    /// Nil when none is named.
+    /// Returns nil if no Consul server is configured.
     init?(_ values: SettingValues) throws(UserError) {
         let example = "http://consul.example:8500"
         guard let addresses = try RegistryAddresses(ConsulCatalogSettings.flags, values, example: example) else {

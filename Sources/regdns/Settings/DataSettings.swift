@@ -1,20 +1,20 @@
 import FoundationEssentials
 import Persistence
 
-/// Where and how registrations are kept over restarts.
+/// The validated settings for persistence: the data directory and its sync mode.
 struct DataSettings: Sendable {
     let directory: String
     let sync: RegistryKeeper.Sync
-    /// How errors name the directory.
+    /// The setting and its value, for error messages.
     let place: String
 
-    /// Nil when they are not.
+    /// Returns nil if no data directory is configured.
     init?(_ values: SettingValues) throws(UserError) {
         guard let directory = values.value(StoreSettings.dataDirectory) else { return nil }
         self.directory = directory
         sync = values.value(StoreSettings.sync).flatMap { RegistryKeeper.Sync(rawValue: $0) } ?? .interval
         place = values.place(StoreSettings.dataDirectory.spec.name) + " \(directory)"
-        // One that is not there is made by the server.
+        // A missing directory is created at startup.
         guard FileManager.default.fileExists(atPath: directory) else { return }
         guard FileManager.default.fileExists(atPath: directory + "/.") else {
             throw UserError(
@@ -27,7 +27,7 @@ struct DataSettings: Sendable {
         }
     }
 
-    /// Settings that say nothing to this server.
+    /// Returns warnings about persistence settings that have no effect.
     static func warnings(_ values: SettingValues, store: StoreChoice) -> [String] {
         let directory = StoreSettings.dataDirectory.spec.name
         let sync = StoreSettings.sync.spec.name
@@ -44,7 +44,7 @@ struct DataSettings: Sendable {
 }
 
 extension UserError {
-    /// A data directory that cannot be used.
+    /// Creates an error for an unusable data directory.
     init(_ error: DataDirectoryError, _ data: DataSettings) {
         let isItself = error.path == data.directory
         self.init(

@@ -1,19 +1,19 @@
 import Basics
 
-/// Where `--dnstap` tells of questions.
+/// The destination of `--dnstap` messages.
 enum DnstapPlace: Hashable, Sendable, CustomStringConvertible {
     case off
-    /// A collector that listens on a socket of this machine.
+    /// A collector on a Unix domain socket.
     case socket(path: String)
-    /// A collector elsewhere.
+    /// A collector on a TCP port.
     case network(host: String, port: Int)
     case file(path: String)
 
-    /// `unix:PATH`, `HOST:PORT`, or the path of a file, which has a slash or no colon.
+    /// Parses `off`, `unix:PATH`, `HOST:PORT` or a file path. A file path must contain a slash or have no colon.
     static func parse(_ text: String) -> DnstapPlace? {
         if text == "off" { return .off }
         if text.hasPrefix("unix:") {
-            // `unix:///run/…` as well.
+            // Also accept the URL form `unix:///run/…`.
             let path = text.dropFirst(5).drop { $0 == "/" }
             guard !path.isEmpty else { return nil }
             return .socket(path: text.dropFirst(5).first == "/" ? "/" + path : String(path))

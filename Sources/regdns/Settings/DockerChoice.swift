@@ -2,7 +2,7 @@ import Catalogs
 import HTTPClient
 import TLS
 
-/// The settings of `--catalog-docker`, by the names of Registrator's flags.
+/// The settings of `--catalog-docker`, which are named after Registrator's flags.
 enum DockerSettings {
     static let engine = Setting(
         "catalog-docker", "URL", .url,
@@ -50,7 +50,7 @@ enum DockerSettings {
         help: "IP address of the Docker host, for ports published on 0.0.0.0.")
 
     static let all = [engine.spec] + others
-    /// Those that say nothing without an engine.
+    /// The settings that have no effect without `--catalog-docker`.
     static let others = [
         authority.spec, certificate.spec, key.spec, address.spec, isInternal.spec, isExplicit.spec, addressLabel.spec,
         tags.spec, lease.spec, renewal.spec, relist.spec, cleanup.spec, deregister.spec, hostName.spec,
@@ -58,26 +58,26 @@ enum DockerSettings {
     ]
 }
 
-/// Which Docker engine is followed, and how its containers are registered.
+/// The validated settings of the Docker source: which engine to watch and how to register its containers.
 struct DockerChoice: Sendable {
     let origin: HTTPOrigin
-    /// Nil when it is not spoken to over TLS.
+    /// Nil if the connection does not use TLS.
     let tls: TLSFromFiles<ClientTLS>?
     var containers: ContainerRules
-    /// What all containers get as tags.
+    /// The template for the tags of every container.
     let tags: TagTemplate
-    /// Nil: what the host's name means.
+    /// The Docker host's IP address, or nil to resolve it from the host name.
     let hostAddress: String?
-    /// Whether registrations that Registrator left are removed.
+    /// Whether to remove instances left behind by Registrator.
     let cleansUp: Bool
-    /// Whether what ended with an error stays, and for how many milliseconds; nil there: as long as the engine knows
-    /// it.
+    /// Whether containers that exit with an error stay registered. `failedTime` limits this in milliseconds; if it is
+    /// nil, they stay until the engine removes them.
     let keepsFailed: Bool
     let failedTime: Int64?
-    /// Milliseconds.
+    /// The lease duration, the renewal interval and the interval between full listings, in milliseconds.
     let (lease, renewal, relist): (Int64, Int64, Int64)
 
-    /// Nil when no engine is named.
+    /// Returns nil if no engine is configured.
     init?(_ values: SettingValues, hostName: String) throws(UserError) {
         guard let text = CatalogSettings.text(DockerSettings.engine, values) else { return nil }
         let files = try CertificateFiles(
@@ -143,7 +143,7 @@ struct DockerChoice: Sendable {
         return text
     }
 
-    /// Milliseconds; nil when nothing is said.
+    /// Returns a setting's value in milliseconds, or nil if it is not set. Throws if it is 0.
     private static func time(_ setting: Setting<Int>, _ values: SettingValues) throws(UserError) -> Int64? {
         guard let seconds = values.value(setting) else { return nil }
         guard seconds > 0 else {
@@ -153,7 +153,7 @@ struct DockerChoice: Sendable {
         return Int64(seconds) * 1000
     }
 
-    /// Settings that say nothing to this server.
+    /// Returns warnings about Docker settings that have no effect.
     static func warnings(_ values: SettingValues) -> [String] {
         guard CatalogSettings.text(DockerSettings.engine, values) == nil else { return [] }
         return CatalogSettings.warnings(DockerSettings.others, values, "--catalog-docker is not set")

@@ -1,6 +1,7 @@
-/// Finds the word that someone probably meant.
+/// Suggests corrections for misspelled words.
 enum EditDistance {
-    /// Insertions, deletions, replacements, and swaps of neighbours that turn one text into the other. O(n · m).
+    /// Returns the number of insertions, deletions, substitutions and adjacent transpositions that turn one string into
+    /// the other. O(n · m).
     static func between(_ first: String, _ second: String) -> Int {
         let a = Array(first.utf8)
         let b = Array(second.utf8)
@@ -20,8 +21,8 @@ enum EditDistance {
         return last[b.count]
     }
 
-    /// The nearest of the known words, nil when there is none. Long input is judged by its beginning, so that the cost
-    /// stays small whatever a file contains.
+    /// Returns the closest word in `known`, or nil if that is empty. Only the first 64 characters of `word` are
+    /// compared, to limit the cost of arbitrary input.
     static func nearest(to word: String, among known: [String]) -> String? {
         let word = String(word.prefix(64))
         return known.map { ($0, between(word, $0)) }.min { ($0.1, $0.0) < ($1.1, $1.0) }?.0
@@ -29,9 +30,10 @@ enum EditDistance {
 }
 
 extension EditDistance {
-    /// `did you mean 'WORD'? ` for a known word that differs in a third of its letters at most; else nothing.
+    /// Returns `did you mean 'WORD'? ` if a known word differs in at most a third of its letters, or else an empty
+    /// string.
     ///
-    /// - Parameter shown: the word as it would be typed.
+    /// - Parameter shown: Formats the suggestion as the user would type it.
     static func meant(
         _ word: String, among known: some Sequence<String>, shown: (String) -> String = { $0 }
     ) -> String {

@@ -2,11 +2,11 @@ import EtcdStore
 import FoundationEssentials
 import TLS
 
-/// `--store etcd`: how an etcd cluster is reached.
+/// The validated connection settings for `--store etcd`.
 struct EtcdCluster: Sendable {
     let endpoints: [EtcdStoreConfiguration.Endpoint]
     let credentials: EtcdStoreConfiguration.Credentials?
-    /// Nil when no address is https.
+    /// Nil if no address uses HTTPS.
     let tls: StoreTLS?
 
     static let addressExample = "--store-address http://10.0.0.1:2379,http://10.0.0.2:2379"
@@ -16,7 +16,7 @@ struct EtcdCluster: Sendable {
         let files = try CertificateFiles(
             values, authorities: StoreSettings.authority, certificate: StoreSettings.certificate,
             key: StoreSettings.key)
-        // As etcdctl has it: who names certificates wants TLS.
+        // As in etcdctl, configuring certificates implies TLS.
         let scheme = files.first == nil ? "http" : "https"
         var endpoints: [EtcdStoreConfiguration.Endpoint] = []
         for text in values.list(StoreSettings.address) {
@@ -38,17 +38,20 @@ struct EtcdCluster: Sendable {
         credentials = try Self.credentials(values)
     }
 
-    /// How the keys of the cluster with a prefix are followed.
+    /// Returns the store configuration that mirrors the keys under `prefix`.
     func configuration(prefix: [UInt8]) -> EtcdStoreConfiguration {
         var configuration = EtcdStoreConfiguration(endpoints: endpoints, prefix: prefix, credentials: credentials)
         if let tls = tls?.side { configuration.secure = { try tls.secure($0, host: $1) } }
         return configuration
     }
 
-    // MARK: Variables of the programs replaced
+    // MARK: SkyDNS and Amalgam8 variables
 
-    /// Settings that variables of SkyDNS and Amalgam8 have given and that mean nothing without another, or beside
-    /// addresses without TLS. There that was no error; who writes such a thing for this server is told that it is one.
+    /// Returns the settings from SkyDNS or Amalgam8 variables that have no effect, because a companion setting is
+    /// missing or no address uses TLS.
+    ///
+    /// Those programs tolerate this, so the settings are ignored. With regdns's own flags, the same mistake is an
+    /// error.
     static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
         func isSpare(_ setting: Setting<String>, without other: Setting<String>) -> Bool {
             values.isForeign(setting.spec) && values.entry(other.spec.name) == nil
@@ -63,7 +66,8 @@ struct EtcdCluster: Sendable {
             idle.append((setting.spec.name, why))
         }
         let files = [StoreSettings.authority, StoreSettings.certificate, StoreSettings.key]
-        // An address without a scheme is https for who names certificates to this server, and http to other programs.
+        // An address without a scheme uses HTTPS only if certificates come from regdns's own settings. The other
+        // programs assume HTTP.
         let wantsTLS = files.contains { values.entry($0.spec.name) != nil && !values.isForeign($0.spec) }
         let addresses = values.list(StoreSettings.address).map { $0.lowercased() }
         guard addresses.allSatisfy({ $0.hasPrefix("http://") || !wantsTLS && !$0.contains("://") }) else { return idle }
@@ -74,12 +78,12 @@ struct EtcdCluster: Sendable {
         return idle
     }
 
-    // MARK: Reading
+    // MARK: Parsing
 
     private static func endpoint(
         _ text: String, _ values: SettingValues
     ) throws(UserError) -> EtcdStoreConfiguration.Endpoint {
-        // The address itself may hold a password and is not repeated.
+        // The address may contain a password, so errors do not repeat it.
         guard let parts = URLComponents(string: text), let host = parts.bareHost, parts.user == nil,
             (1...65_535).contains(parts.port ?? 2379), ["", "/"].contains(parts.path), parts.query == nil
         else {

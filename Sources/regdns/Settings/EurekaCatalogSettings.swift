@@ -8,16 +8,16 @@ enum EurekaCatalogSettings {
         help: "Interval between polls of Eureka.")
 
     static let all: [SettingSpec] = [flags.urls.spec] + others
-    /// Those that say nothing without a server.
+    /// The settings that have no effect without a server URL.
     static let others = flags.others + [interval.spec]
 }
 
-/// Which Eureka is mirrored.
+/// The validated settings of the Eureka source.
 struct EurekaCatalogChoice: Sendable {
     let addresses: RegistryAddresses
     let interval: Duration
 
-    /// Nil when none is named.
+    /// Returns nil if no Eureka server is configured.
     init?(_ values: SettingValues) throws(UserError) {
         let example = "http://eureka.example:8761/eureka"
         guard let addresses = try RegistryAddresses(EurekaCatalogSettings.flags, values, example: example) else {

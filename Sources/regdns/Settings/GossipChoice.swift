@@ -2,29 +2,29 @@ import FoundationEssentials
 import Memberlist
 import Replication
 
-/// How this node is part of a cluster.
+/// The validated cluster settings of this node.
 struct GossipChoice: Sendable {
     let bind: GossipAddress
-    /// Nil: derived from where it listens.
+    /// The address to advertise, or nil to derive it from `bind`.
     let advertise: GossipAddress?
     let timing: GossipTiming
     let dialect: Dialect
     let keys: GossipKeys
     let seeds: [Seed]
     let names: [Seed]
-    /// The shared folder of member files.
+    /// The shared directory in which members announce themselves (`--join-dir`).
     let directory: String?
-    /// How long a new node looks for the others.
+    /// How long a new node looks for peers before it becomes ready on its own.
     let joinTimeout: Duration
-    /// Members that there should be; 0: any number.
+    /// The expected number of members, or 0 for no expectation.
     let size: Int
     let minPeers: Int
     let allowsSkew: Bool
     let preservation: Bool
-    /// Whether a public address may be served without a key.
+    /// Whether unencrypted gossip is allowed on a public address.
     let isInsecure: Bool
 
-    /// Nil when this node is alone.
+    /// Returns nil for a standalone node.
     init?(_ values: SettingValues, store: StoreChoice) throws(UserError) {
         try Self.rejectZones(values)
         guard case .endpoint(let endpoint)? = values.value(ClusterSettings.gossip),
@@ -58,7 +58,7 @@ struct GossipChoice: Sendable {
         minPeers = values.value(ClusterSettings.minPeers) ?? 0
         allowsSkew = values.value(ClusterSettings.allowSkew) ?? false
         preservation = values.value(ClusterSettings.preservation) ?? false
-        // Amalgam8's registries have no keys, and theirs go on as they are.
+        // Amalgam8 clusters have no encryption keys, and must keep working unchanged.
         isInsecure = values.value(AccessSettings.insecure) == true || Amalgam8Cluster.asks(values)
         try checkExposure(values)
         try checkDirectory(values)
@@ -99,7 +99,7 @@ struct GossipChoice: Sendable {
         }
     }
 
-    /// A folder that is not there is made by the server.
+    /// Validates `--join-dir` if it exists. A missing directory is created at startup.
     private func checkDirectory(_ values: SettingValues) throws(UserError) {
         guard let directory, FileManager.default.fileExists(atPath: directory) else { return }
         guard FileManager.default.fileExists(atPath: directory + "/.") else {
@@ -116,7 +116,8 @@ struct GossipChoice: Sendable {
 
     // MARK: Without gossip
 
-    /// Settings of a cluster without one are a mistake, but for variables of the programs replaced.
+    /// Throws if a cluster setting is given without `--gossip`, unless it comes from the variable of a program that
+    /// regdns replaces.
     private static func refuseIdle(_ values: SettingValues) throws(UserError) {
         for spec in ClusterSettings.others where isGiven(spec, values) && !values.isForeign(spec) {
             throw UserError(
@@ -125,12 +126,13 @@ struct GossipChoice: Sendable {
         }
     }
 
-    /// Whether variables of Amalgam8 ask for a cluster of nodes that share a store already. There that was no error.
+    /// Returns whether Amalgam8 variables request a cluster although an external store is configured. Amalgam8 allows
+    /// this, so the request is ignored.
     private static func isIdle(_ values: SettingValues, _ store: StoreChoice) -> Bool {
         store.account.isExternal && Amalgam8Cluster.asks(values)
     }
 
-    /// Variables of the programs replaced that say nothing to this server, or less than they should.
+    /// Returns warnings about ignored cluster variables and about unencrypted gossip.
     static func warnings(_ values: SettingValues, store: StoreChoice) -> [String] {
         let place = values.place(ClusterSettings.gossip.spec.name)
         guard case .endpoint(let bind)? = values.value(ClusterSettings.gossip) else {
@@ -150,27 +152,27 @@ struct GossipChoice: Sendable {
         ]
     }
 
-    /// Whether `--insecure`, which the settings of the container image have for HTTP, lets strangers in here as well.
+    /// Returns whether `--insecure`, which the container image sets for HTTP, also exposes gossip on a public address.
     private static func isPublic(_ bind: SocketEndpoint, _ values: SettingValues) -> Bool {
         guard values.value(AccessSettings.insecure) == true, let bind = GossipAddress(bind) else { return false }
         let told = try? advertise(values)
         return (try? Exposure.check(bind: bind, advertise: told ?? nil)) == nil
     }
 
-    /// Whether somebody said something else than the default.
+    /// Returns whether the setting was explicitly given a non-default value.
     private static func isGiven(_ spec: SettingSpec, _ values: SettingValues) -> Bool {
         guard let entry = values.entry(spec.name) else { return false }
         return entry.origin != .byDefault && entry.text != spec.defaultText
     }
 
-    // MARK: For the node
+    // MARK: Component settings
 
-    /// Whether a setting says where others may be.
+    /// Whether any seed node or other way to discover peers is configured.
     var isToldOfOthers: Bool { !seeds.isEmpty || !names.isEmpty || directory != nil }
 
     /// - Parameters:
-    ///   - meta: the first metadata.
-    ///   - chain: from `GossipKeys.chain`.
+    ///   - meta: The node's initial metadata.
+    ///   - chain: The keys from `GossipKeys.chain`.
     func settings(node: String, meta: [UInt8], chain: KeyChain) -> GossipSettings {
         var settings = GossipSettings(name: NodeName(node), bind: bind)
         settings.advertise = advertise
@@ -182,7 +184,7 @@ struct GossipChoice: Sendable {
         return settings
     }
 
-    /// - Parameter isKnown: whether members are known of before.
+    /// - Parameter isKnown: Whether peers are known from a previous run.
     func replicatorSettings(node: String, isKnown: Bool) -> ReplicatorSettings {
         var settings = ReplicatorSettings(
             node: node, expectsPeers: isKnown || isToldOfOthers)
@@ -194,8 +196,8 @@ struct GossipChoice: Sendable {
     }
 
     /// - Parameters:
-    ///   - own: what others are told.
-    ///   - candidates: where known peers are kept.
+    ///   - own: This node's advertised address.
+    ///   - candidates: The file in which known peers are persisted.
     func joinSettings(own: GossipAddress, candidates: CandidateFile?) -> JoinSettings {
         var settings = JoinSettings()
         settings.seeds = seeds
@@ -214,7 +216,7 @@ extension GossipAddress {
 }
 
 extension UserError {
-    /// A node of the gossip that does not start.
+    /// Creates an error for a gossip node that failed to start.
     init(gossip error: GossipNodeError, at address: String) {
         switch error {
         case .cannotBind(_, let reason): self = .listener("--gossip", address, reason)

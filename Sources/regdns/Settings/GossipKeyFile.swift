@@ -4,15 +4,15 @@ import Persistence
 import Replication
 import TextFiles
 
-/// The file of gossip keys, written when keys are changed over HTTP.
+/// The gossip key file, which is rewritten when keys are changed through the HTTP API.
 struct GossipKeyFile: Hashable, Sendable {
-    /// How errors name it: the setting and the path.
+    /// The setting and the path, for error messages.
     let place: String
     let path: String
 
     static let bytesMax = 65_536
 
-    /// Its keys, and the text that they stand in.
+    /// The parsed keys and the text of the file.
     struct Content: Hashable, Sendable {
         var keys: [GossipKey]
         var text: String
@@ -31,12 +31,11 @@ struct GossipKeyFile: Hashable, Sendable {
         }
     }
 
-    /// Writes the keys in place of those that it has. The whole file changes at once, and is on the disk afterwards;
-    /// its form (serf's keyring, or lines with their comments), mode and owner stay.
+    /// Atomically and durably replaces the keys in the file. Its format (a Serf keyring, or lines with comments), mode
+    /// and owner are preserved.
     ///
-    /// - Parameter known: what this node has read of it last. A file of other keys was changed by somebody else, and is
-    ///   only left as it is when it has what is to be written.
-    /// - Throws: why it is not written.
+    /// - Parameter known: The keys that this node last read from the file.
+    /// - Throws: If writing fails, or if the file has been modified and contains neither `known` nor `keys`.
     func write(_ keys: [GossipKey], known: [GossipKey]) throws(UserError) {
         let content = try read()
         guard content.keys != keys else { return }
@@ -46,7 +45,7 @@ struct GossipKeyFile: Hashable, Sendable {
                 remedy: "send SIGHUP to reload it, then try again")
         }
         let text = GossipKeyText.write(keys, in: content.text)
-        // What a link leads to is replaced, not the link.
+        // Replace the target of a symbolic link, not the link itself.
         let target = URL(filePath: path).resolvingSymlinksInPath().path(percentEncoded: false)
         do {
             try DurableFile.replace(target, with: Array(text.utf8))
@@ -59,13 +58,13 @@ struct GossipKeyFile: Hashable, Sendable {
     }
 }
 
-/// The text of a file of keys.
+/// Formats the content of a gossip key file.
 enum GossipKeyText {
-    /// The text with these keys in place of its own. Lines of comments come first, as they were; a line of a key that
-    /// stays keeps its comment.
+    /// Returns `old` with its keys replaced by `keys`. Comment lines move to the top, and a retained key keeps its
+    /// trailing comment.
     static func write(_ keys: [GossipKey], in old: String) -> String {
         if old.drop(while: \.isWhitespace).first == "[" {
-            // Base64 has nothing that JSON escapes.
+            // Base64 needs no escaping in JSON.
             return "[\n" + keys.map { "  \"\($0.base64)\"" }.joined(separator: ",\n") + "\n]\n"
         }
         let lines = old.split(whereSeparator: \.isNewline).map(String.init)

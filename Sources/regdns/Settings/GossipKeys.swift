@@ -3,18 +3,18 @@ import RegistryStore
 import Replication
 import TextFiles
 
-/// The keys of the gossip, read from where the settings say they are.
+/// The gossip keys and passphrase, loaded from the settings and the files that they name.
 struct GossipKeys: Sendable {
     let given: [GossipKey]
-    /// Where those stand; nil when there are none.
+    /// The flag or variable that supplied `given`, or nil if there are no such keys.
     let givenPlace: String?
     let fromFile: [GossipKey]
     let file: GossipKeyFile?
     let passphrase: String?
     let clusterName: String
-    /// Of the passphrase's key; nil: the date's.
+    /// The fixed key epoch, or nil to derive it from the date.
     private let fixedEpoch: UInt32?
-    /// How errors name the passphrase.
+    /// The passphrase's setting, for error messages.
     private let passphrasePlace: String
 
     init(_ values: SettingValues) throws(UserError) {
@@ -28,7 +28,7 @@ struct GossipKeys: Sendable {
         clusterName = values.value(ClusterSettings.clusterName) ?? "regdns"
         fixedEpoch = values.value(ClusterSettings.keyEpoch).flatMap { UInt32(exactly: $0) }
         passphrasePlace = values.place(ClusterSettings.passphraseFile.spec.name)
-        // A passphrase has a key of each of three epochs.
+        // A passphrase contributes three keys, one for each of three epochs.
         let count = given.count + fromFile.count + (passphrase == nil ? 0 : 3)
         guard count <= KeyRing.maxKeys else {
             throw UserError(
@@ -58,16 +58,18 @@ struct GossipKeys: Sendable {
         }
     }
 
-    /// The number that a day gives the passphrase's key: a new one every 30 days. So nodes agree on it that remember
-    /// nothing, and no key seals for longer (AES-GCM with random nonces wants another one well before 2^32 packets).
+    /// Returns the key epoch for a point in time. It advances every 30 days.
+    ///
+    /// Nodes therefore agree on it without stored state, and no key encrypts for longer than that. AES-GCM with random
+    /// nonces needs a new key well before 2^32 packets.
     static func epoch(atUnix milliseconds: Int64) -> UInt32 {
         UInt32(clamping: milliseconds / (30 * 24 * 3_600_000))
     }
 
-    /// Whether the passphrase's key changes with the date.
+    /// Whether the passphrase-derived key rotates with the date.
     var followsDate: Bool { fixedEpoch == nil }
 
-    /// The keys in order of use. Deriving a passphrase's takes some tenths of a second.
+    /// Returns the keys in order of use. Deriving keys from a passphrase takes a few hundred milliseconds.
     func chain(
         unixMilliseconds: Int64 = RegistryClock.system.unixMilliseconds()
     ) async throws(UserError) -> KeyChain {
@@ -83,7 +85,7 @@ struct GossipKeys: Sendable {
         }
     }
 
-    /// By setting, how `check-config` names the keys instead of showing them.
+    /// Returns the fingerprints that `check-config` shows in place of the keys, by setting name.
     func fingerprints() async throws(UserError) -> [String: String] {
         var texts: [String: String] = [:]
         func tell(_ name: String, _ keys: [GossipKey]) {
@@ -114,7 +116,7 @@ struct GossipKeys: Sendable {
         }
     }
 
-    /// What a file of other keys than before asks for, in this order.
+    /// Returns the steps, in order, that apply a change in the key file from `old` to `new`.
     func changes(from old: [GossipKey], to new: [GossipKey]) -> [KeyChain.Change] {
         guard old != new else { return [] }
         var changes = new.map { KeyChain.Change.install(.key($0)) }

@@ -1,10 +1,10 @@
-/// A variable of a replaced program that asks for something that this server does not do. Its user hears so at the
-/// start: there it worked.
+/// An environment variable of a replaced program that regdns does not support. Setting it causes a warning at startup,
+/// because the user expects it to work.
 struct IdleVariable: Sendable {
     let name: String
-    /// Why it has no effect, and what does instead.
+    /// Why the variable has no effect, and what to use instead.
     let reason: String
-    /// Whether a text asks for anything.
+    /// Returns whether a value enables anything, and so deserves a warning.
     let asks: @Sendable (String) -> Bool
 
     init(_ name: String, _ reason: String, asks: @escaping @Sendable (String) -> Bool = { _ in true }) {
@@ -20,7 +20,7 @@ struct IdleVariable: Sendable {
         ) {
             ValueForm<Bool>.boolean.read($0) == true
         },
-        // Kubernetes gives every program a PROMETHEUS_PORT that is a URL, where a service has that name.
+        // If a Kubernetes service is named `prometheus`, every pod gets a `PROMETHEUS_PORT` that holds a URL.
         IdleVariable("PROMETHEUS_PORT", metrics) { Int($0) != nil },
         IdleVariable("PROMETHEUS_PATH", metrics),
         IdleVariable("PROMETHEUS_NAMESPACE", metrics),
@@ -30,7 +30,7 @@ struct IdleVariable: Sendable {
 
     private static let metrics = "metrics have fixed names and are served at /metrics on the --http port"
 
-    /// What is to be told of an environment.
+    /// Returns a warning for each unsupported variable in `environment`.
     static func notes(_ environment: [String: String]) -> [String] {
         all.compactMap { variable in
             guard let text = environment[variable.name], variable.asks(text) else { return nil }

@@ -26,29 +26,30 @@ enum KubernetesSettings {
         "catalog-kubernetes-dns-ttl", help: "TTL of DNS records for pods.")
 
     static let all = [server.spec] + others
-    /// Those that say nothing without a server.
+    /// The settings that have no effect without `--catalog-kubernetes`.
     static let others = [
         token.spec, authority.spec, namespaces.spec, tags.spec, annotations.spec, dnsTTL.spec,
     ]
 }
 
-/// Which cluster of Kubernetes is followed, and what its services register.
+/// The validated settings of the Kubernetes source: which cluster to watch and how to register its services.
 struct KubernetesChoice: Sendable {
     let access: ClusterAccess
-    /// Empty: all.
+    /// The Kubernetes namespaces to watch, or empty for all.
     let namespaces: [String]
     let rules: KubernetesRules
-    /// By what all nodes that follow the same know that they do.
+    /// A hash of the cluster's identity and the namespaces, by which nodes recognise that they share this source.
     let scope: String
 
-    /// Each namespace has connections of its own.
+    /// The maximum number of namespaces. Each needs its own watch connections.
     private static let namespacesMax = 32
 
-    /// Nil when no server is named.
+    /// Returns nil if no API server is configured.
     init?(_ values: SettingValues, account: ServiceAccount = .own) throws(UserError) {
         guard let text = CatalogSettings.text(KubernetesSettings.server, values) else { return nil }
         access = try ClusterAccess(text, values, account: account)
-        // Amalgam8's registry reads the services of one namespace, and what they are called.
+        // Amalgam8's registry watches a single namespace and derives version tags from names, so its variable changes
+        // those defaults.
         let isAmalgam8 = values.isForeign(KubernetesSettings.server.spec)
         let named = Self.texts(KubernetesSettings.namespaces, values)
         namespaces = named.isEmpty && isAmalgam8 ? ["default"] : Array(Set(named)).sorted()
@@ -75,7 +76,7 @@ struct KubernetesChoice: Sendable {
         values.list(setting).filter { !["off", "false", ""].contains($0) }
     }
 
-    /// Settings that say nothing to this server, and what its operator may not know.
+    /// Returns warnings about Kubernetes settings that have no effect or are unsafe.
     static func warnings(_ values: SettingValues, _ choice: KubernetesChoice?) -> [String] {
         guard let choice else {
             return CatalogSettings.warnings(

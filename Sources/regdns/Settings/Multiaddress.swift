@@ -1,14 +1,13 @@
 import Basics
 import DNSWire
 
-/// Where a node of libp2p listens, as its programs write it: `/ip4/10.0.0.1/tcp/4001`. The peer's id, which may follow,
-/// is not looked at.
+/// A libp2p multiaddress for a TCP endpoint, such as `/ip4/10.0.0.1/tcp/4001`. A trailing peer ID is ignored.
 struct Multiaddress: Hashable, Sendable {
-    /// An address or a name, without brackets.
+    /// An IP address or host name, without brackets.
     let host: String
     let port: Int
 
-    /// Nil for what names no TCP port.
+    /// Returns nil unless `text` is a valid multiaddress with a TCP port.
     init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
         guard parts.count >= 5, parts[0].isEmpty, parts[3] == "tcp", !parts[2].isEmpty,
@@ -24,10 +23,10 @@ struct Multiaddress: Hashable, Sendable {
         self.port = port
     }
 
-    /// `HOST:PORT`.
+    /// The address as `HOST:PORT`.
     var hostPort: String { HostPort.text(host, port) }
 
-    /// What `-bootstrap` gives, or else `P2P_BOOTSTRAPS`, with how errors name it.
+    /// Returns the values of `-bootstrap`, or else of `P2P_BOOTSTRAPS`, and the name of that source for error messages.
     static func bootstraps(_ line: GoFlags) -> (texts: [String], place: String) {
         if let texts = line.given["bootstrap"] { return (texts, "-bootstrap") }
         let variable = "P2P_BOOTSTRAPS"

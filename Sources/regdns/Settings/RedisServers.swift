@@ -4,14 +4,14 @@ import RedisStore
 import RegistryStore
 import TLS
 
-/// `--store redis`: how Redis is reached.
+/// The validated connection settings for `--store redis`.
 struct RedisServers: Sendable {
     let place: RESPConfiguration.Place
     let credentials: RESPConfiguration.Credentials?
     /// Nil if the Sentinels have no password of their own.
     let sentinelCredentials: RESPConfiguration.Credentials?
     let database: Int
-    /// Nil when nothing is encrypted.
+    /// Nil if the connection does not use TLS.
     let tls: StoreTLS?
 
     static let addressExample = "--store-address redis://10.0.0.1:6379"
@@ -61,7 +61,7 @@ struct RedisServers: Sendable {
         }
     }
 
-    /// What SkyDNS's variables say of an etcd cluster is not meant for Redis.
+    /// Returns the settings that come from SkyDNS's `ETCD_*` variables, which do not apply to Redis.
     static func idle(_ values: SettingValues) -> [(name: String, why: String)] {
         StoreSettings.external.compactMap { setting in
             guard case .variable(let name)? = values.entry(setting.name)?.origin, name.hasPrefix("ETCD_") else {
@@ -73,7 +73,8 @@ struct RedisServers: Sendable {
 
     // MARK: Addresses
 
-    /// `redis://user:password@host:port/database`, `rediss` for TLS; `redis+sentinel://host:port/master/database`.
+    /// A parsed URL: `redis://user:password@host:port/database` or `redis+sentinel://host:port/master/database`. The
+    /// `rediss` schemes use TLS.
     private struct Address {
         let server: RESPConfiguration.Server
         let isSecure: Bool
@@ -82,7 +83,7 @@ struct RedisServers: Sendable {
         var database: Int?
         var credentials: RESPConfiguration.Credentials?
 
-        /// Nil when the text is none.
+        /// Returns nil if `text` is not a valid Redis URL.
         init?(_ text: String) {
             guard let parts = URLComponents(string: text), let scheme = parts.scheme?.lowercased(),
                 ["redis", "rediss", "redis+sentinel", "rediss+sentinel"].contains(scheme), let host = parts.host,
@@ -108,13 +109,14 @@ struct RedisServers: Sendable {
         }
     }
 
-    /// Addresses without a scheme have that of the one before: Sentinels are written as one address with commas.
+    /// Parses `--store-address`. An address without a scheme inherits the previous one's, because Sentinels are written
+    /// as one URL with commas.
     private static func addresses(_ values: SettingValues, isSecure: Bool) throws(UserError) -> [Address] {
         var scheme = isSecure ? "rediss" : "redis"
         var addresses: [Address] = []
         for text in values.list(StoreSettings.address) {
             if let mark = text.firstRange(of: "://") { scheme = String(text[..<mark.lowerBound]) }
-            // The address itself may hold a password and is not repeated.
+            // The address may contain a password, so errors do not repeat it.
             guard let address = Address(text.contains("://") ? text : "\(scheme)://\(text)") else {
                 throw error(values, "contains an invalid Redis URL")
             }
@@ -129,7 +131,7 @@ struct RedisServers: Sendable {
             remedy: "use \(addressExample), or redis+sentinel://10.0.0.1:26379,10.0.0.2:26379/mymaster")
     }
 
-    // MARK: Who we are
+    // MARK: Credentials
 
     private static func credentials(
         _ values: SettingValues, _ ofAddress: RESPConfiguration.Credentials?

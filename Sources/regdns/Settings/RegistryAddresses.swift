@@ -4,16 +4,16 @@ import HTTPClient
 import NIOHTTP1
 import TLS
 
-/// Servers of another registry that all have the same, and how they are spoken to.
+/// The URLs, credentials and TLS configuration of the equivalent servers of an external registry or trace collector.
 struct RegistryAddresses: Sendable {
     struct Server: Sendable {
         let origin: HTTPOrigin
-        /// Before every path, without a slash at its end.
+        /// The path prefix of all requests, without a trailing slash.
         let prefix: String
         let credentials: HTTPHeaders
     }
 
-    /// The settings of one kind of registry.
+    /// The URL and TLS settings for one kind of server.
     struct Flags: Sendable {
         let urls: Setting<String>
         let authority: Setting<String>
@@ -21,8 +21,8 @@ struct RegistryAddresses: Sendable {
         let key: Setting<String>
 
         /// - Parameters:
-        ///   - name: `catalog-eureka`, before the names of the others.
-        ///   - product: the name of the registry in the help.
+        ///   - name: The URL setting's name, such as `catalog-eureka`, which also prefixes the other settings.
+        ///   - product: The product name used in help texts.
         init(_ name: String, product: String, variables: [DropInVariable] = [], help: String) {
             urls = Setting(name, "URL", .url, list: true, secret: true, variables: variables, help: help)
             authority = Setting(
@@ -33,32 +33,32 @@ struct RegistryAddresses: Sendable {
             key = Setting(name + "-key", "FILE", .path, help: "Private key of the \(product) client certificate (PEM).")
         }
 
-        /// Those that say nothing without a server.
+        /// The settings that have no effect without a server URL.
         var others: [SettingSpec] { [authority.spec, certificate.spec, key.spec] }
     }
 
-    /// The servers that are named.
+    /// Returns the configured URLs.
     private static func texts(_ flags: Flags, _ values: SettingValues) -> [String] {
         values.list(flags.urls).filter { !["off", "false"].contains($0) }
     }
 
-    /// Settings that say nothing to this server.
+    /// Returns warnings about settings that have no effect because no URL is configured.
     static func warnings(_ flags: Flags, _ others: [SettingSpec], _ values: SettingValues) -> [String] {
         guard texts(flags, values).isEmpty else { return [] }
         return CatalogSettings.warnings(others, values, "--\(flags.urls.spec.name) is not set")
     }
 
     let servers: [Server]
-    /// Nil when none is spoken to over TLS.
+    /// Nil if no server uses TLS.
     let tls: TLSFromFiles<ClientTLS>?
 
-    /// Nil when no server is named.
+    /// Returns nil if no server is configured.
     init?(_ flags: Flags, _ values: SettingValues, example: String) throws(UserError) {
         let texts = Self.texts(flags, values)
         guard !texts.isEmpty else { return nil }
         var servers: [Server] = []
         for text in texts {
-            // It may hold a password and is not repeated.
+            // The URL may contain a password, so errors do not repeat it.
             guard let server = Server(text) else {
                 throw UserError(
                     what: values.place(flags.urls.spec.name), why: "contains an invalid server URL",
@@ -83,15 +83,16 @@ struct RegistryAddresses: Sendable {
         }
     }
 
-    /// Where they are, for people: without what only the servers may know.
+    /// The servers' origins for display, without credentials.
     var place: String { servers.map(\.origin.description).joined(separator: ", ") }
 
-    /// The same for all nodes that name the same servers, in whatever order.
+    /// An identifier that is equal on all nodes that list the same servers, in any order.
     var name: String { Set(servers.map(\.origin.description)).sorted().joined(separator: ",") }
 }
 
 extension RegistryAddresses.Server {
-    /// `http://HOST:PORT/PATH` or `https`; with `USER:PASSWORD@` or `TOKEN@` before the host. Nil for what is none.
+    /// Parses `http://HOST:PORT/PATH` or its `https` form, optionally with `USER:PASSWORD@` or `TOKEN@` before the
+    /// host. Returns nil if `text` is invalid.
     fileprivate init?(_ text: String) {
         guard let parts = URLComponents(string: text.contains("://") ? text : "http://" + text),
             let scheme = parts.scheme?.lowercased(), ["http", "https"].contains(scheme), parts.query == nil,

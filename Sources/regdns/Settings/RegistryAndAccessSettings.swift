@@ -1,4 +1,4 @@
-// The settings of the registry, of access to it, and of its store: the second part of the table.
+// The sections of `SettingTable` for the registry, access control, storage and operations.
 
 enum RegistrySettings: SettingSection {
     static let title = "Leases and namespaces"
@@ -111,7 +111,7 @@ enum StoreSettings: SettingSection {
     /// The settings that apply only to Redis Sentinel.
     static let sentinel = [sentinelUser.spec, sentinelPasswordFile.spec]
 
-    /// Those of a store that is elsewhere.
+    /// The settings that apply only to an external store.
     static let external =
         [
             address.spec, authority.spec, certificate.spec, key.spec, user.spec, passwordFile.spec,

@@ -8,7 +8,7 @@ enum SSDPSettings {
     static let urns = Setting(
         "catalog-ssdp-urns", "FILE|rackhd", .path,
         help: "File of URNs to register, in RackHD's registry.json format, or rackhd for the built-in list.")
-    /// Stands for the list that RackHD's program has without a file.
+    /// The value of `--catalog-ssdp-urns` that selects RackHD's built-in list.
     static let ofRackHD = "rackhd"
     static let search = Setting(
         "catalog-ssdp-search", "DURATION", .duration, default: "10m",
@@ -17,22 +17,22 @@ enum SSDPSettings {
     static let all = [interfaces.spec, urns.spec, search.spec]
 }
 
-/// Where devices are heard, and which.
+/// The validated settings of the SSDP source: where to listen, and which devices to register.
 struct SSDPChoice: Sendable {
-    /// In falling rank: where a device has several addresses, that of the first one counts. Nil: all but loopback, as
-    /// they come.
+    /// The interfaces in order of preference: a device seen on several is registered with its address on the first. Nil
+    /// means all except loopback, as they appear.
     let interfaces: [String]?
-    /// The file with the URNs; nil: none.
+    /// The path of the URN list, if there is one.
     let urns: String?
-    /// Between two searches; nil: it never searches.
+    /// The interval between searches, or nil to never search.
     let search: Duration?
 
-    /// A network of many devices needs seconds for its answers.
+    /// The shortest search interval in seconds. On a large network, the responses take several seconds.
     private static let searchMin = 10
-    /// Each has sockets of its own.
+    /// The maximum number of interfaces. Each needs its own sockets.
     static let interfacesMax = 64
 
-    /// Nil when no interface is named.
+    /// Returns nil if no interface is configured.
     init?(_ values: SettingValues) throws(UserError) {
         var names: [String] = []
         for name in values.list(SSDPSettings.interfaces) where !["off", "false"].contains(name) {
@@ -61,7 +61,7 @@ struct SSDPChoice: Sendable {
         search = pause == .zero ? nil : max(pause, .seconds(Self.searchMin))
     }
 
-    /// Settings that say nothing to this server.
+    /// Returns warnings about SSDP settings that have no effect.
     static func warnings(_ values: SettingValues) -> [String] {
         let names = values.list(SSDPSettings.interfaces)
         guard names.allSatisfy({ ["off", "false"].contains($0) }) else { return [] }

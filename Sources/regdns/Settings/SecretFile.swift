@@ -1,19 +1,19 @@
 import TextFiles
 
-/// A file that holds a secret and nothing else, or the variable that holds what the file would.
+/// A secret that is read from a file, or from an environment variable that replaces the file.
 struct SecretFile: Sendable {
-    /// How errors name it, and what they advise.
+    /// The setting and the path, for error messages.
     let place: String
     private let remedy: String
     let path: String
-    /// Of the variable.
+    /// The secret itself, if it came from an environment variable.
     private let secret: String?
 
     private static let bytesMax = 65_536
 
     private static let keyRemedy = "specify a file that contains only the secret; create one with 'regdns keygen token'"
 
-    /// Nil when the setting says nothing.
+    /// Returns nil if the setting is not set.
     init?(_ setting: Setting<String>, _ values: SettingValues, remedy: String = keyRemedy) {
         guard let path = values.value(setting) else { return nil }
         self.path = path
@@ -22,7 +22,7 @@ struct SecretFile: Sendable {
         place = values.place(setting.spec.name) + (secret == nil ? " \(path)" : "")
     }
 
-    /// - Parameter place: how errors name what says so.
+    /// - Parameter place: The setting that led to this file, for error messages.
     init(place: String, path: String) {
         self.path = path
         self.place = "\(place) \(path)"

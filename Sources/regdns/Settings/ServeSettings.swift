@@ -5,52 +5,52 @@ import HTTPServer
 import Logging
 import RegistryStore
 
-/// What `serve` runs with: the settings as typed values, checked against each other.
+/// The settings of `regdns serve`, parsed into typed values and validated against each other.
 struct ServeSettings: Sendable {
     let dns: [SocketEndpoint]
     let dnsThreads: Int?
-    /// Interfaces that are answered by AF_XDP.
+    /// The interfaces on which DNS is served with AF_XDP.
     let dnsXDP: [String]
     let http: [SocketEndpoint]
     let etcd: [SocketEndpoint]
-    /// URLs for lists of members; empty: those that clients have called.
+    /// The client URLs in the etcd member list. If empty, the address that the client connected to is used.
     let etcdAdvertise: [String]
     /// Whether `--etcd-compare` is `local`.
     let etcdComparesLocally: Bool
-    /// Ports with `/metrics` alone.
+    /// The listen addresses that serve only `/metrics`.
     let metrics: [SocketEndpoint]
-    /// Of the HTTP and the etcd port; nil: they speak without TLS.
+    /// The TLS configuration of the HTTP and etcd listeners, or nil for plain text.
     let tls: ListenerTLS?
     /// Origins whose web pages may call the listeners.
     let corsOrigins: [CORSPolicy.Entry]
     /// Patterns for the Host check, in addition to the server's own names.
     let allowedHosts: [String]
 
-    /// Whose names are in the DNS, and where.
+    /// The namespaces served over DNS, with their domains and allowed clients.
     let tenants: TenantSettings
     let zones: ZonePlaces
     let ttl: UInt32
     let minTTL: UInt32
     let priority: Int
-    /// Nil: `hostmaster` in each domain.
+    /// The SOA email address, or nil for `hostmaster` in each domain.
     let hostmaster: OwnerName?
     let local: OwnerName?
     let ndots: Int
     let pathPrefix: String
     let roundRobin: Bool
-    /// Where Consul's names are; nil: nowhere.
+    /// The domain of Consul-style names, or nil if they are not served.
     let consulDomain: OwnerName?
-    /// What Consul's clients are told that this is.
+    /// The datacenter name reported to Consul clients.
     let consulDatacenter: String
-    /// Octets of an answer over UDP at most: for everybody, and for clients on this host and in private networks.
+    /// The maximum size of a UDP response in bytes. `udpSizeLocal` applies to loopback and private networks.
     let udpSize: Int
     let udpSizeLocal: Int
     let stubZones: Bool
 
     let forward: Forwarding
-    /// Nil: as the file with the forwarders says, else random.
+    /// The order in which upstreams are tried. If nil, the resolv.conf file decides, or else it is random.
     let forwardPolicy: String?
-    /// Nil: loopback and private networks.
+    /// The networks whose queries are forwarded, or nil for loopback and private networks.
     let allowRecursion: [NetworkText]?
     let cacheSize: Int
     let cacheMinTTL: Duration
@@ -63,55 +63,55 @@ struct ServeSettings: Sendable {
     let namespaceCapacity: Int
     let access: AccessChoice
     let store: StoreChoice
-    /// Nil: in memory only.
+    /// Nil if the registry is not persisted to a data directory.
     let data: DataSettings?
-    /// Nil: this node is alone.
+    /// Nil for a standalone node.
     let gossip: GossipChoice?
 
-    /// The folder of registrations in files; nil: none.
+    /// The directory of catalog files, if there is one.
     let catalogFiles: String?
-    /// The Docker engine whose containers are registered; nil: none.
+    /// The Docker source, if it is enabled.
     let docker: DockerChoice?
-    /// The cluster of Kubernetes whose services are registered; nil: none.
+    /// The Kubernetes source, if it is enabled.
     let kubernetes: KubernetesChoice?
-    /// Other registries whose services are registered here; nil: none.
+    /// The Eureka source, if it is enabled.
     let eureka: EurekaCatalogChoice?
     let consul: ConsulCatalogChoice?
-    /// Where devices are heard by SSDP; nil: nowhere.
+    /// The SSDP source, if it is enabled.
     let ssdp: SSDPChoice?
 
     let node: String
     let logLevel: Logger.Level
     let logFormat: LogFormat
-    /// Which questions are logged; nil: none.
+    /// Which queries are logged, or nil if the query log is off.
     let queryLog: QueryTap.Choice?
-    /// Nil: on standard error.
+    /// The query log's path, or nil for standard error.
     let queryLogFile: String?
     let dnstap: DnstapPlace
-    /// Who is told of HTTP requests; nil: nobody.
+    /// The trace exporter's settings, or nil if tracing is off.
     let traces: TraceChoice?
     let lameDuck: Duration
-    /// What the log and `status` must say: settings without effect, unknown variables, and doors that are open to
-    /// others.
+    /// Warnings for the log and `regdns status`: settings without effect, unknown variables and unauthenticated
+    /// listeners.
     var warnings: [String]
-    /// What the service manager has opened in the place of their addresses.
+    /// The sockets inherited from the service manager, which replace the configured listen addresses.
     var sockets = GivenSockets.none
-    /// The key of the store's settings for all nodes, when it could not be read at the start.
+    /// The key of the shared settings in the external store, if it could not be read at startup.
     var unreadSettings: [UInt8]?
 
-    /// Where forwarders come from when no setting names any.
+    /// The resolv.conf file that supplies the upstreams when `--forward` is not set.
     static let resolverFile = ProcessFacts.resolverFile()
 
-    /// Who is asked for names that are not ours.
+    /// Where queries for external names are forwarded.
     enum Forwarding: Hashable, Sendable {
         case off
-        /// Servers in the order of the setting.
+        /// The upstream servers, in the configured order.
         case servers([SocketEndpoint])
-        /// The servers of a file in resolv.conf's format.
+        /// The path of a resolv.conf file that lists the upstream servers.
         case file(String)
     }
 
-    /// - Parameter hostName: the node's name when none is set.
+    /// - Parameter hostName: The default node name.
     init(_ values: SettingValues, hostName: String) throws(UserError) {
         dns = Self.endpoints(values.list(ListenerSettings.dns))
         dnsThreads = values.value(ListenerSettings.dnsThreads)
@@ -184,7 +184,7 @@ struct ServeSettings: Sendable {
     /// The first domain of the default namespace.
     var domain: OwnerName { tenants.own.domain }
 
-    // MARK: Reading
+    // MARK: Parsing
 
     static func endpoints(_ addresses: [ListenChoice]) -> [SocketEndpoint] {
         addresses.compactMap { address in
@@ -193,13 +193,13 @@ struct ServeSettings: Sendable {
         }
     }
 
-    /// A domain name; nil when the setting says nothing.
+    /// Parses a setting as a domain name. Returns nil if it is not set.
     private static func name(_ setting: Setting<String>, _ values: SettingValues) throws(UserError) -> OwnerName? {
         guard let text = values.value(setting) else { return nil }
         return try name(text, values.place(setting.spec.name))
     }
 
-    /// A domain name that stands in the setting of `place`.
+    /// Parses a domain name. `place` names its setting in errors.
     static func name(_ text: String, _ place: String) throws(UserError) -> OwnerName {
         // DNS allows any byte in a label, but these come from a mistyped list or from quotes that were not removed.
         if let stray = text.first(where: { $0.isWhitespace || ",;\"'".contains($0) }) {
@@ -222,7 +222,7 @@ struct ServeSettings: Sendable {
         }
     }
 
-    /// The SOA's mail address as a name: the first `@` becomes a dot, dots before it are kept by a backslash.
+    /// Converts the SOA email address to a domain name: the first `@` becomes a dot, and dots before it are escaped.
     private static func hostmaster(_ values: SettingValues) throws(UserError) -> OwnerName? {
         let setting = AnswerSettings.hostmaster
         guard let given = values.value(setting) else { return nil }

@@ -1,4 +1,4 @@
-// The settings of the listeners, the answers, and forwarding: the first part of the table.
+// The sections of `SettingTable` for listeners, DNS and forwarding.
 
 import DNSServer
 import HTTPServer

@@ -1,7 +1,7 @@
 import ArgumentParser
 
 extension CompletionKind {
-    /// What a shell may offer for a value that the help calls so.
+    /// Returns the shell completion for a value with the given help placeholder.
     static func of(placeholder: String) -> CompletionKind {
         switch placeholder {
         case "FILE": .file()

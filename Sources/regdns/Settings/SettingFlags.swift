@@ -1,11 +1,11 @@
 import ArgumentParser
 
-/// The flags of one section of the setting table, as ArgumentParser sees them.
+/// Exposes one section of the setting table to ArgumentParser as flags.
 ///
-/// ArgumentParser finds a command's flags by looking at the mirror of an empty value and then decodes them by the
-/// mirror's labels. Here both come from the table, so that a setting is written down once.
+/// ArgumentParser discovers flags by reflecting on an empty value, and then decodes them by the mirror's labels. This
+/// type generates both from the table, so each setting is declared only once.
 struct SettingFlags<Section: SettingSection>: ParsableArguments, CustomReflectable {
-    /// The texts given, by setting name; only settings that were given are present.
+    /// The values given on the command line, by setting name.
     private(set) var given: [String: [String]] = [:]
 
     init() {}
@@ -47,7 +47,7 @@ private struct FlagKey: CodingKey {
     init?(intValue: Int) { nil }
 }
 
-/// All settings of `serve` on the command line.
+/// The command-line options for all settings of `regdns serve`.
 struct SettingOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
@@ -66,7 +66,7 @@ struct SettingOptions: ParsableArguments {
     @OptionGroup(title: ClusterSettings.title) var cluster: SettingFlags<ClusterSettings>
     @OptionGroup(title: CatalogSettings.title) var catalogs: SettingFlags<CatalogSettings>
 
-    /// The texts of all flags given.
+    /// The values of all flags that were given, by setting name.
     var given: [String: [String]] {
         [
             listeners.given, answers.given, forwarding.given, registrations.given, access.given, store.given,
@@ -74,19 +74,19 @@ struct SettingOptions: ParsableArguments {
         ].reduce(into: [:]) { $0.merge($1) { first, _ in first } }
     }
 
-    /// The path of the settings file; nil: there is none.
+    /// The path of the configuration file, if there is one.
     var file: String? {
         config ?? ProcessFacts.environment[ClientVariables.config].flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// Flags, environment and file by precedence.
+    /// Merges the flags, the environment and the configuration file by precedence.
     func resolve(environment: [String: String]) throws(UserError) -> SettingValues {
         let file = try file.map { path throws(UserError) in try SettingsFile(path: path) }
         return try SettingValues(flags: given, environment: environment, file: file)
     }
 }
 
-/// The variables that are no settings of the server.
+/// The `REGDNS_` environment variables that are not server settings.
 enum ClientVariables {
     static let config = "REGDNS_CONFIG"
     static let server = "REGDNS_SERVER"

@@ -1,16 +1,16 @@
 import JSON
 import RegistryStore
 
-/// What `check-config` prints.
+/// The output of `regdns check-config`.
 enum SettingReport {
     struct Row: Sendable {
         let name: String
-        /// The text that is used; `(hidden)` for secrets.
+        /// The effective value, or `(hidden)` for a secret.
         let text: String
         let origin: String
     }
 
-    /// - Parameter note: stands for the text of a secret, and behind it otherwise.
+    /// - Parameter note: Appended to the value in parentheses, such as the fingerprint of a hidden key.
     static func row(_ spec: SettingSpec, entry: SettingValues.Entry?, node: String, note: String? = nil) -> Row {
         guard let entry else {
             let text = spec.name == "node" ? node : spec.defaultNote ?? "-"

@@ -1,45 +1,45 @@
-/// One setting: everything that the flags, the environment, the file, the help, and `check-config` need to know of it.
+/// The declaration of one setting, from which its flag, environment variable, file key and help text are derived.
 struct SettingSpec: Sendable {
-    /// The flag's name without dashes; the other names follow from it.
+    /// The flag name without the leading dashes. The variable and file key are derived from it.
     let name: String
-    /// What stands for the value in the help; nil for a switch, which takes none.
+    /// The name of the value in the help, such as `FILE`. Nil for a flag that takes no value.
     let placeholder: String?
     let help: String
-    /// The text used when nobody says otherwise; nil when there is none.
+    /// The default value as text, if there is one.
     let defaultText: String?
-    /// What happens without a value, where no text says it.
+    /// A description of the default behaviour, for a setting without a literal default.
     let defaultNote: String?
     /// Whether several values may be given, repeated or comma separated.
     let isList: Bool
-    /// Whether its value never leaves the process.
+    /// Whether the value must never be printed or logged.
     let isSecret: Bool
-    /// Whether it can change while the server runs: SIGHUP takes it over from the file. All others wait for a restart.
+    /// Whether SIGHUP applies a changed value. Other settings require a restart.
     let isReloadable: Bool
     let availability: Availability
-    /// Variables of the programs that regdns replaces, in falling rank.
+    /// Variables of the programs that regdns replaces, highest precedence first.
     let variables: [DropInVariable]
-    /// What its text must be, for errors.
+    /// A description of a valid value, such as "a duration", for error messages.
     let noun: String
     let example: String
-    /// Whether one value's text is well formed.
+    /// Returns whether a single value is well formed.
     let accepts: @Sendable (String) -> Bool
 
-    /// The name in the environment: `REGDNS_LEASE_DEFAULT`.
+    /// The name of the environment variable, such as `REGDNS_LEASE_DEFAULT`.
     var environmentName: String {
         "REGDNS_" + String(name.uppercased().map { $0 == "-" ? "_" : $0 })
     }
 
-    /// Default as the help shows it.
+    /// The default as shown in the help.
     var shownDefault: String? { defaultNote ?? defaultText }
 
-    /// The help with what else there is to know: what of it this version does not have, and the default.
+    /// The help text, followed by notes on availability, the default and reloading.
     var fullHelp: String {
         let shown = placeholder == nil ? nil : shownDefault.map { "default: \($0)" }
         let notes = [missing, shown, isReloadable ? "reloadable" : nil].compactMap { $0 }
         return notes.isEmpty ? help : "\(help) (\(notes.joined(separator: "; ")))"
     }
 
-    /// That it is not available, or which of its words are not; nil when all is there.
+    /// A note that the setting, or some of its choices, is not available in this version. Nil if it is fully supported.
     var missing: String? {
         guard case .later(let harmless) = availability else { return nil }
         let words = placeholder?.split(separator: "|").map(String.init) ?? []
@@ -49,24 +49,25 @@ struct SettingSpec: Sendable {
     }
 }
 
-/// What this version makes of a setting.
+/// How far this version supports a setting.
 enum Availability: Sendable {
     case now
-    /// A later version brings it. Only its default and these texts are taken.
+    /// Reserved for a later version. Only the default and the `harmless` values are accepted.
     case later(harmless: [String])
-    /// Taken, with this warning in the log, and without effect.
+    /// Accepted but ignored, with this warning in the log.
     case withoutEffect(warning: String)
 }
 
-/// A variable of a replaced program that fills a setting, ranked just below the `REGDNS_` ones.
+/// An environment variable of a program that regdns replaces, mapped to a setting. `REGDNS_` variables override it.
 struct DropInVariable: Sendable {
     let name: String
-    /// The setting's text for the variable's text, in which other variables may have a say; nil to say nothing.
+    /// Converts the variable's value, possibly using other variables, to the setting's value. Returns nil to leave the
+    /// setting unset.
     let translate: @Sendable (_ text: String, _ environment: [String: String]) -> String?
-    /// Whether it is a secret itself, where the setting names a file that holds it.
+    /// Whether the variable holds a secret directly, while the setting names a file that holds it.
     let isSecret: Bool
-    /// Whether text that the setting does not take is left out with a warning, as its program does. Otherwise the
-    /// setting's own check refuses it.
+    /// Whether an invalid value is ignored with a warning, as the original program ignores it. Otherwise it is an
+    /// error.
     let isLenient: Bool
 
     init(_ name: String, lenient: Bool = false, translate: @escaping @Sendable (String) -> String? = { $0 }) {
@@ -90,14 +91,14 @@ struct DropInVariable: Sendable {
         isLenient = false
     }
 
-    /// One that holds itself what the file of the setting would.
+    /// Creates a variable that holds the secret that would otherwise be in the setting's file.
     static func secret(_ name: String) -> DropInVariable { DropInVariable(secret: name) }
 
-    /// What stands for the file's path then.
+    /// Returns the pseudo-path, `$NAME`, that represents such a variable in the setting's value.
     static func place(ofSecret name: String) -> String { "$" + name }
 }
 
-/// A setting with the type of its values.
+/// A setting together with the parser for its values.
 struct Setting<Value: Sendable>: Sendable {
     let spec: SettingSpec
     let form: ValueForm<Value>
@@ -116,13 +117,13 @@ struct Setting<Value: Sendable>: Sendable {
     }
 }
 
-/// The settings of one heading in the help.
+/// A group of settings under one heading in the help.
 protocol SettingSection: SendableMetatype {
     static var title: String { get }
     static var settings: [SettingSpec] { get }
 }
 
-/// The table of all settings of `serve`; every other list of them is made from it.
+/// All settings of `regdns serve`. Every other list of settings is derived from this table.
 enum SettingTable {
     static let sections: [any SettingSection.Type] = [
         ListenerSettings.self, AnswerSettings.self, ForwardSettings.self, RegistrySettings.self,
@@ -131,7 +132,8 @@ enum SettingTable {
     static let all: [SettingSpec] = sections.flatMap { $0.settings }
     static let byName: [String: SettingSpec] = Dictionary(all.map { ($0.name, $0) }) { first, _ in first }
 
-    /// Says which setting is probably meant by a name that none has: one that is spelled alike, or goes on.
+    /// Returns a "did you mean" hint for an unknown setting name, based on longer names that start with it or on
+    /// similar spelling.
     static func meant(_ name: String) -> String {
         let longer = all.map(\.name).filter { $0.hasPrefix(name + "-") }
         guard longer.isEmpty else { return "did you mean \(longer.joined(separator: " or "))? " }

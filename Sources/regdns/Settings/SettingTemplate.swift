@@ -1,7 +1,9 @@
-/// A settings file in which every setting is explained and none is set: `check-config --template`.
+/// The output of `check-config --template`: a configuration file in which every setting is documented and commented
+/// out.
 enum SettingTemplate {
-    /// Explanations begin with `# `, settings with `#` alone. All of these may be uncommented: what has a default
-    /// stands there with it, and a key without a value says nothing.
+    /// The template. Explanations start with `# `, and settings with `#` and no space.
+    ///
+    /// Uncommenting any setting changes nothing, because it either shows its default or has no value.
     static let text: String = ([introduction] + SettingTable.sections.map(section)).joined(separator: "\n\n")
 
     private static let introduction = comment(
@@ -26,7 +28,7 @@ enum SettingTemplate {
         return "\(comment(spec.help))\n\(comment("(\(form)\(note)\(change)\(missing))"))\n#\(spec.name):\(value)"
     }
 
-    /// The text in lines of a comment, broken between words.
+    /// Wraps `text` into comment lines, breaking between words.
     private static func comment(_ text: String) -> String {
         var lines: [String] = []
         var line = "#"

@@ -4,9 +4,9 @@ enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
     /// A `REGDNS_` variable, or one of a replaced program.
     case variable(String)
     case file(path: String, line: Int)
-    /// What the store says for all nodes.
+    /// The shared settings in the external store.
     case store(key: String)
-    /// The address of sockets that the service manager has opened, by their name.
+    /// The address of a socket inherited from the service manager, identified by the socket's name.
     case manager(socket: String)
     case byDefault
 
@@ -22,7 +22,10 @@ enum SettingOrigin: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// The texts of all settings after precedence: flag, environment, variables of replaced programs, file, default.
+/// The raw value and origin of every setting.
+///
+/// The precedence, from highest to lowest, is: flag, `REGDNS_` variable, variable of a replaced program, configuration
+/// file, default.
 struct SettingValues: Sendable {
     struct Entry: Sendable {
         let text: String
@@ -30,20 +33,20 @@ struct SettingValues: Sendable {
     }
 
     private var entries: [String: Entry]
-    /// Variables that begin with `REGDNS_` and mean nothing, with what was probably meant.
+    /// Unrecognised `REGDNS_` variables, each with the closest known name.
     let unknownVariables: [(name: String, nearest: String?)]
-    /// What variables hold that are secrets themselves, by what stands for the path of a file.
+    /// Secrets given directly in environment variables, keyed by their pseudo-path (`$NAME`).
     let secrets: [String: String]
     let openTelemetry: OpenTelemetryVariables
-    /// What was said and is not followed, for the log.
+    /// Warnings about values that were given but are ignored.
     private(set) var notes: [String]
 
-    /// Resolves every setting of the table and checks its text.
+    /// Resolves and validates every setting in the table.
     ///
     /// - Parameters:
-    ///   - flags: what the command line gave, by setting name; the last one counts unless the setting is a list.
-    ///   - environment: all variables; empty ones count as absent.
-    ///   - file: the settings file, when there is one.
+    ///   - flags: The command-line values by setting name. The last one wins, unless the setting is a list.
+    ///   - environment: All environment variables. Empty ones count as unset.
+    ///   - file: The configuration file, if there is one.
     init(flags: [String: [String]], environment: [String: String], file: SettingsFile? = nil) throws(UserError) {
         let environment = environment.filter { !$0.value.isEmpty }
         var notes = IdleVariable.notes(environment)
@@ -72,48 +75,48 @@ struct SettingValues: Sendable {
         self.notes = notes
     }
 
-    /// The text and origin of a setting; nil when nothing was said and there is no default text.
+    /// Returns a setting's text and origin, or nil if it is unset and has no default.
     func entry(_ name: String) -> Entry? { entries[name] }
 
-    /// The value of a setting; nil when nothing was said and there is no default text.
+    /// Returns a setting's parsed value, or nil if it is unset and has no default.
     func value<Value>(_ setting: Setting<Value>) -> Value? {
         entries[setting.spec.name].flatMap { setting.form.read($0.text) }
     }
 
-    /// The values of a list; empty when nothing was said.
+    /// Returns the parsed values of a list setting, which are empty if it is unset.
     func list<Value>(_ setting: Setting<Value>) -> [Value] {
         guard let entry = entries[setting.spec.name] else { return [] }
         return Self.parts(entry.text).compactMap(setting.form.read)
     }
 
-    /// How errors name a setting's value: by what the user wrote it in.
+    /// Returns the flag, variable or file position that supplied a setting, for error messages.
     func place(_ name: String) -> String { Self.place(name, entries[name]?.origin ?? .byDefault) }
 
-    /// Whether a variable of a replaced program has said it: who sets that may not know what it asks for here.
+    /// Returns whether the value came from another program's variable, whose user may not know what it means to regdns.
     func isForeign(_ spec: SettingSpec) -> Bool {
         guard case .variable(let name)? = entries[spec.name]?.origin else { return false }
         return name != spec.environmentName
     }
 
-    // MARK: Other values
+    // MARK: Overrides
 
-    /// The same without some settings, as if nobody had said them.
+    /// Returns a copy in which the named settings are unset.
     func leavingOut(_ names: some Sequence<String>) -> SettingValues {
         var values = self
         for name in names { values.entries[name] = nil }
         return values
     }
 
-    /// Has something else count for a setting, whoever said what before.
+    /// Overrides a setting regardless of precedence, or unsets it if `entry` is nil.
     mutating func replace(_ name: String, by entry: Entry?) { entries[name] = entry }
 
-    /// Adds a line for the log: something that was said and is not followed.
+    /// Adds a warning about a value that is ignored.
     mutating func note(_ line: String) { notes.append(line) }
 
-    /// Takes back what was to be told of a variable.
+    /// Removes the warnings about a variable.
     mutating func withdrawNotes(on variable: String) { notes.removeAll { $0.hasPrefix(variable + " ") } }
 
-    /// The same with what the store says for all nodes in the place of what was said here.
+    /// Returns a copy in which the shared settings from the store override the local ones.
     func overruled(by stored: StoredSettings) -> SettingValues {
         var values = self
         values.notes += stored.problems
@@ -177,9 +180,9 @@ struct SettingValues: Sendable {
             .map { ($0, EditDistance.nearest(to: $0, among: Array(known))) }
     }
 
-    // MARK: Checks
+    // MARK: Validation
 
-    /// The values of a list's text.
+    /// Splits a list value at commas and trims each element.
     private static func parts(_ text: String) -> [String] {
         text.split(separator: ",", omittingEmptySubsequences: false)
             .map { PlainText.trimmed($0, \.isWhitespace) }

@@ -1,12 +1,12 @@
 import TextFiles
 import YAML
 
-/// A settings file: YAML whose keys are the flag names, whole or nested at any of their dashes.
+/// A YAML configuration file. Its keys are the flag names, which may be split into nested mappings at any dash.
 struct SettingsFile: Sendable {
     struct Value: Sendable, Hashable {
         /// The scalar, or the sequence joined by commas.
         let text: String
-        /// Line in the file, from 1.
+        /// The 1-based line number.
         let line: Int
     }
 
@@ -25,7 +25,7 @@ struct SettingsFile: Sendable {
         try self.init(path: path, bytes: bytes)
     }
 
-    /// Reads what is in a file; `path` is for errors.
+    /// Parses a file's content. `path` is used in error messages.
     init(path: String, bytes: [UInt8]) throws(UserError) {
         self.path = path
         let text: [UInt8]
@@ -75,7 +75,7 @@ struct SettingsFile: Sendable {
         return "fix the YAML syntax"
     }
 
-    /// Flattens nested mappings. The depth is bounded by the longest flag name: a prefix that no name has is refused.
+    /// Flattens nested mappings. A prefix that no setting has is rejected, so the longest flag name limits the depth.
     private static func collect(
         _ members: [YAMLValue.Member], prefix: [String], path: String, into values: inout [String: Value]
     ) throws(UserError) {
@@ -93,7 +93,7 @@ struct SettingsFile: Sendable {
             guard values[name] == nil else {
                 throw UserError(what: place, why: "is set twice", remedy: "remove one of the two")
             }
-            // A key without a value says nothing.
+            // A key without a value leaves the setting unset.
             if member.value.isNothing { continue }
             values[name] = Value(text: try text(of: member.value, for: spec, place: place), line: member.place.line)
         }

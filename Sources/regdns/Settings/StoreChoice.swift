@@ -1,16 +1,16 @@
-/// Where the truth about registrations lives.
+/// The store that is the source of truth for the registry.
 ///
-/// A store elsewhere is a case here, with its word in `external` and what the server says of it in `account`, and a
-/// factory in `Composition.makeStore`.
+/// To add an external store, add a case here, its `--store` value to `external`, its description to `account`, and a
+/// factory to `Composition.makeStore`.
 enum StoreChoice: Sendable {
-    /// In this process.
+    /// The in-process registry.
     case memory
-    /// In an etcd cluster, whose copy this node is.
+    /// An external etcd cluster, which this node mirrors.
     case etcd(EtcdCluster)
-    /// In Redis, whose copy this node is.
+    /// An external Redis server, which this node mirrors.
     case redis(RedisServers)
 
-    /// The words of `--store` for stores elsewhere.
+    /// The values of `--store` that select an external store.
     static let external = ["etcd", "redis"]
 
     init(_ values: SettingValues) throws(UserError) {
@@ -21,16 +21,16 @@ enum StoreChoice: Sendable {
         }
     }
 
-    /// What the server says of a store, and what it leaves out beside it.
+    /// Describes a kind of store for logs, status and validation.
     struct Account: Hashable, Sendable {
-        /// As the start line and `/healthz` name it.
+        /// The name shown in the startup line and `/healthz`.
         let name: String
-        /// What it is, for the log and for metrics, as in `the etcd cluster`.
+        /// A noun phrase for logs and metrics, such as "the etcd cluster".
         let noun: String
-        /// Where registrations are, as the log says it when the server is ready.
+        /// The phrase that completes the log message "registrations are stored …".
         let whereabouts: String
-        /// Whether it is elsewhere. Then this node is a copy, and nodes share registrations and keep them over restarts
-        /// by their store: `--gossip` is refused, and `--data-dir` has no effect.
+        /// Whether the store is external. It then shares and persists the registry itself, so `--gossip` is rejected
+        /// and `--data-dir` has no effect.
         let isExternal: Bool
 
         fileprivate static let memory = Account(
@@ -49,7 +49,7 @@ enum StoreChoice: Sendable {
         }
     }
 
-    /// What to tell of settings that say nothing to this server, as variables of the programs replaced do.
+    /// Returns warnings about store settings that have no effect with this store.
     func warnings(_ values: SettingValues) -> [String] {
         let idle: [(name: String, why: String)]
         switch self {

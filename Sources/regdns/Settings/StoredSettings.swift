@@ -3,22 +3,23 @@ import GRPC
 import JSON
 import RegistryStore
 
-/// SkyDNS's settings for all nodes of a cluster: a JSON object in the store, at `/<prefix>/config`. As there it is read
-/// at the start, and what it says wins over each node's own settings.
+/// SkyDNS's shared settings for all nodes: a JSON object in the store at `/<prefix>/config`.
+///
+/// As in SkyDNS, they are read at startup and override each node's own settings.
 struct StoredSettings: Sendable {
-    /// Where it lies.
+    /// The object's key in the store.
     let key: String
-    /// What it says, by setting.
+    /// The values by setting name.
     private(set) var texts: [String: String] = [:]
-    /// What of it is not followed, for the log.
+    /// Warnings about fields that are ignored.
     private(set) var problems: [String] = []
 
-    /// A member of the object that is a setting here.
+    /// A field of the object that maps to a regdns setting.
     private struct Field: Sendable {
         let name: String
         let setting: SettingSpec
-        /// The setting's text; empty when the value says nothing, as zero and an empty text do in SkyDNS, and nil when
-        /// it is of another type than there.
+        /// Converts the field to the setting's text. Returns an empty string for values that SkyDNS treats as unset,
+        /// such as 0 and "", and nil for the wrong JSON type.
         let text: @Sendable (JSONValue) -> String?
 
         init(_ name: String, _ setting: SettingSpec, _ text: @escaping @Sendable (JSONValue) -> String?) {
@@ -33,7 +34,7 @@ struct StoredSettings: Sendable {
         Field("nameservers", ForwardSettings.forward.spec) {
             $0.arrayValue?.compactMap(\.stringValue).joined(separator: ",")
         },
-        // After the servers: without recursion none is asked.
+        // This must follow `nameservers`, so that disabling recursion overrides them.
         Field("no_rec", ForwardSettings.forward.spec) { $0.boolValue.map { $0 ? "off" : "" } },
         Field("ns_rotate", ForwardSettings.policy.spec) { $0.boolValue.map { $0 ? "" : "sequential" } },
         Field("ttl", AnswerSettings.ttl.spec, number),
@@ -45,7 +46,7 @@ struct StoredSettings: Sendable {
         Field("round_robin", AnswerSettings.roundRobin.spec) { $0.boolValue.map { "\($0)" } },
     ]
 
-    /// Members that are each node's own business here, with what decides instead.
+    /// The fields that regdns ignores, each with the reason.
     private static let own = [
         ("dns_addr", "each node sets its own listen address with --dns"),
         ("systemd", "each node sets its own listen address with --dns"),
@@ -54,7 +55,7 @@ struct StoredSettings: Sendable {
 
     private static func number(_ value: JSONValue) -> String? { value.int64Value.map { $0 > 0 ? "\($0)" : "" } }
 
-    /// Reads the object. What is none has no effect.
+    /// Parses the object. Anything other than a JSON object is ignored with a warning.
     init(key: String, json: [UInt8]) {
         self.key = key
         guard let object = try? JSONValue.parse(json), case .object(let members) = object else {
@@ -83,11 +84,12 @@ struct StoredSettings: Sendable {
 }
 
 extension ServeSettings {
-    /// What a node runs with: the settings that are given to it, and over them those that its store has for all nodes.
+    /// Loads the node's own settings and overrides them with the shared settings in its store.
     ///
-    /// A store that does not answer keeps no node from its start. Whoever follows it sees later what it says.
+    /// An unreachable store does not prevent startup. `ExternalStoreService` warns later if it turns out to hold
+    /// settings.
     ///
-    /// - Parameter manager: may have opened sockets, which take the place of addresses; nil: nobody has.
+    /// - Parameter manager: The service manager, whose sockets replace the configured listen addresses.
     static func load(
         _ options: SettingOptions, _ manager: ServiceManager? = nil
     ) async throws(UserError) -> (values: SettingValues, settings: ServeSettings) {
@@ -117,7 +119,8 @@ extension ServeSettings {
         }
     }
 
-    /// Settings for all nodes that do not go together are no reason for none of them to start.
+    /// Applies the shared settings. If the result is invalid, they are ignored with a warning, so that they cannot keep
+    /// every node from starting.
     static func overruled(
         _ values: SettingValues, _ own: ServeSettings, by stored: StoredSettings
     ) -> (values: SettingValues, settings: ServeSettings) {

@@ -2,12 +2,12 @@ import DNSServer
 import DNSWire
 import RegistryStore
 
-/// Which namespaces are in the DNS, in which domains, and who may ask for them: the settings `--domain`,
-/// `--namespace-domain` and `--namespace-clients`.
+/// The namespaces served over DNS, with their domains and allowed clients, from `--domain`, `--namespace-domain` and
+/// `--namespace-clients`.
 struct TenantSettings: Sendable {
     /// The default namespace.
     private(set) var own: Tenant
-    /// The others, in the order in which they were named.
+    /// The other namespaces, in the configured order.
     private(set) var others: [Tenant] = []
 
     init(_ values: SettingValues) throws(UserError) {
@@ -33,7 +33,7 @@ struct TenantSettings: Sendable {
         return domain
     }
 
-    /// `--consul-domain`, which has to be a domain of its own.
+    /// Parses `--consul-domain`, which must not be the domain of any namespace.
     func consulDomain(_ values: SettingValues) throws(UserError) -> OwnerName? {
         guard let text = values.value(AnswerSettings.consulDomain), text != "off" else { return nil }
         let place = values.place(AnswerSettings.consulDomain.spec.name)
@@ -93,7 +93,7 @@ struct TenantSettings: Sendable {
 }
 
 extension ServeSettings {
-    /// Where keys lie, and whose services they are by their domains.
+    /// The key layout: the path prefix, and the domains that belong to each namespace.
     var layout: KeyLayout {
         KeyLayout(
             prefix: pathPrefix, domain: domain,
@@ -104,7 +104,7 @@ extension ServeSettings {
 /// One value of `--namespace-domain`.
 struct NamespaceDomain: Sendable {
     let namespace: Namespace
-    /// As it was written.
+    /// The domain as written, not yet validated.
     let domain: String
 }
 
@@ -134,7 +134,7 @@ extension ValueForm where Value == NamespaceClients {
 }
 
 extension ValueForm {
-    /// What stands before and behind the last `=`: a namespace may have one in its name. Nil when either is empty.
+    /// Splits `text` at the last `=`, because a namespace name may contain one. Returns nil if either side is empty.
     fileprivate static func parts(_ text: String) -> (String, String)? {
         guard let sign = text.lastIndex(of: "=") else { return nil }
         let (before, behind) = (text[..<sign], text[text.index(after: sign)...])

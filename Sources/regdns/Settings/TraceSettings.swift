@@ -16,11 +16,11 @@ enum TraceSettings {
     static let all = [flags.urls.spec] + flags.others + [service.spec, sample.spec]
 }
 
-/// Who is told of HTTP requests.
+/// The validated settings for exporting traces of HTTP requests.
 struct TraceChoice: Sendable {
     let addresses: RegistryAddresses
     let service: String
-    /// 0 to 1.
+    /// The sampling ratio, from 0 to 1.
     let sample: Double
     /// Whether a `traceparent` header decides if a request is sampled, instead of `sample`.
     let followsParent: Bool
@@ -81,7 +81,7 @@ struct TraceChoice: Sendable {
     }
 
     static func warnings(_ values: SettingValues) -> [String] {
-        // The variables stand in many environments for other programs.
+        // Do not warn about `OTEL_*` variables, which are often set for other programs.
         let others = (TraceSettings.flags.others + [TraceSettings.service.spec, TraceSettings.sample.spec])
             .filter { !values.isForeign($0) }
         return RegistryAddresses.warnings(TraceSettings.flags, others, values)

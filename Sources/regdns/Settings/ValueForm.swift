@@ -1,10 +1,10 @@
 import Basics
 
-/// How the text of a setting is read, and how to say what was expected.
+/// A parser for a setting's value, with a description of valid input for error messages.
 struct ValueForm<Value: Sendable>: Sendable {
-    /// What the text should be: `a duration`.
+    /// A noun phrase for a valid value, such as "a duration".
     let noun: String
-    /// What the user can write: `30s, 1m30s or 500ms`.
+    /// Examples of valid input, such as "30s, 1m30s or 500ms".
     let example: String
     let read: @Sendable (String) -> Value?
 }
@@ -15,7 +15,7 @@ extension ValueForm where Value == String {
         $0.isEmpty ? nil : $0
     }
     static let path = ValueForm(noun: "a path", example: "the path of a file or directory") { $0.isEmpty ? nil : $0 }
-    /// The kernel's names have at most 15 octets.
+    /// A network interface name, which Linux limits to 15 bytes.
     static let interface = ValueForm(noun: "a network interface", example: "an interface name such as eth0") { name in
         (1...15).contains(name.utf8.count) && !name.contains { $0 == "/" || $0.isWhitespace } ? name : nil
     }
@@ -69,7 +69,7 @@ extension ValueForm where Value == Int {
         }
     }
 
-    /// Seconds of a DNS TTL: a number, or a duration of whole seconds.
+    /// A DNS TTL in seconds, written as a number or as a duration of whole seconds.
     static let seconds = ValueForm(noun: "a number of seconds", example: "whole seconds, such as 3600 or 1h") { text in
         let limit = Int(Int32.max)
         if let number = Int(text) { return (0...limit).contains(number) ? number : nil }

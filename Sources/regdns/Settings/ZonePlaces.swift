@@ -1,12 +1,12 @@
 import DNSWire
 
-/// Where zones are read from: the settings `--zones` and `--zone`.
+/// Where zone files are read from, according to `--zones` and `--zone`.
 struct ZonePlaces: Sendable {
-    /// A folder of zone files.
+    /// The directory of zone files, if there is one.
     let folder: String?
-    /// Where that was said.
+    /// The flag or variable that set `folder`, for error messages.
     let folderPlace: String
-    /// Zones with files of any name.
+    /// The zones listed individually in `--zone`, whose files may have any name.
     let named: [NamedZone]
 
     init(_ values: SettingValues) throws(UserError) {

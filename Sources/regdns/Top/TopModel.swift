@@ -1,12 +1,12 @@
 import JSON
 import RegistryStore
 
-/// What `top` knows of a server.
+/// The state that `regdns top` displays.
 struct TopModel: Sendable {
     struct Service: Sendable {
-        /// Whether each is up, by its id.
+        /// Whether each instance is up, keyed by ID.
         var instances: [String: Bool] = [:]
-        /// Since `top` runs, and the few before that.
+        /// The number of changes since `top` started, including the backlog.
         var changes = 0
     }
 
@@ -17,19 +17,19 @@ struct TopModel: Sendable {
         let endpoint: String
     }
 
-    /// Those who are shown only their own services see no more than these.
+    /// The status document. It, `members` and `sources` stay empty if the token may not read them.
     var status: JSONValue?
     var members: [JSONValue] = []
     var sources: [JSONValue] = []
     private(set) var services: [String: Service] = [:]
-    /// The newest first.
+    /// The recent changes, newest first.
     private(set) var changes: [Change] = []
-    /// Why what is shown may be old.
+    /// The last polling error, which means that the displayed data may be stale.
     var trouble: String?
 
     static let changesMax = 100
 
-    /// Puts a new list of instances in the place of the old one.
+    /// Replaces all instances, preserving each service's change count.
     mutating func list(_ instances: [(service: String, id: String, isUp: Bool)]) {
         var new: [String: Service] = [:]
         for instance in instances { new[instance.service, default: Service()].instances[instance.id] = instance.isUp }
@@ -39,7 +39,7 @@ struct TopModel: Sendable {
         services = new
     }
 
-    /// Takes a change of the feed.
+    /// Applies an event from the change feed.
     mutating func take(_ event: String, _ instance: JSONValue) {
         guard let record = InstanceRecord(instance) else { return }
         let isGone = event == "deregistered" || event == "expired"
@@ -52,7 +52,7 @@ struct TopModel: Sendable {
 
     static func isUp(_ status: String) -> Bool { status.isEmpty || status.uppercased() == "UP" }
 
-    // MARK: As JSON
+    // MARK: Rows and JSON
 
     enum Order: Sendable {
         case instances
@@ -66,7 +66,7 @@ struct TopModel: Sendable {
         let changes: Int
     }
 
-    /// The services with most of something first.
+    /// Returns the services in descending order of instance count or change count.
     func rows(by order: Order) -> [Row] {
         services.map { name, service in
             Row(

@@ -1,16 +1,16 @@
 import JSON
 import RegistryStore
 
-/// How `top` looks.
+/// Lays out the page of `regdns top`.
 struct TopPage {
     let screen: Screen
-    /// Nil: as long as it takes.
+    /// The terminal height, or nil if it is unlimited.
     let rows: Int?
     var order = TopModel.Order.instances
-    /// Services that have been scrolled past.
+    /// The number of services scrolled past.
     var skipped = 0
 
-    /// Of services and changes, where there is no edge.
+    /// The number of services and changes to list when the height is unlimited.
     private static let listed = 20
     private static let keys = "q: quit   up/down: scroll   left/right: sort by instances or changes"
 
@@ -20,7 +20,7 @@ struct TopPage {
         func add(_ title: String, _ table: TextTable, atMost most: Int) {
             guard !table.rows.isEmpty else { return }
             let most = min(most, left ?? most)
-            // A title and a header without anything below say nothing.
+            // Omit a section that has no room for a row below its title and header.
             guard most >= 4 else { return }
             let part = ["", screen.show(title, .faint)] + table.lines(on: screen).prefix(most - 2)
             lines += part
@@ -29,7 +29,7 @@ struct TopPage {
         let members = members(model)
         if model.members.count > 1 { add("Members", members, atMost: rows == nil ? .max : 9) }
         add("Sources", sources(model), atMost: rows == nil ? .max : 7)
-        // Services and changes share what is left.
+        // Services and changes share the remaining height.
         let whole = left.map { $0 - 1 }
         let changes = model.changes.isEmpty ? 0 : min(model.changes.count + 3, (whole ?? Self.listed * 2) / 2)
         add("Services", services(model), atMost: whole.map { $0 - changes } ?? Self.listed + 3)
@@ -42,7 +42,7 @@ struct TopPage {
 
     private func fit(_ text: String) -> String { screen.columns.map { TextWidth.cut(text, to: $0) } ?? text }
 
-    // MARK: Parts
+    // MARK: Sections
 
     private func head(_ model: TopModel) -> [String] {
         var lines: [String] = []
@@ -69,7 +69,7 @@ struct TopPage {
         return lines
     }
 
-    /// Those that do not work first.
+    /// Returns the member table, with members that are not alive first.
     private func members(_ model: TopModel) -> TextTable {
         func rank(_ member: JSONValue) -> Int { member.member("state")?.stringValue == "alive" ? 1 : 0 }
         return MemberReport.table(

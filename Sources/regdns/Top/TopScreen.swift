@@ -2,15 +2,15 @@ import Dispatch
 import Glibc
 import UnixSignals
 
-/// The live screen of `top`. However it ends, the terminal is as it was.
+/// The interactive screen of `regdns top`. It restores the terminal on every exit path.
 struct TopScreen: Sendable {
     let watcher: TopWatcher
     let screen: Screen
 
-    /// A screen of its own, without a cursor, whose lines are cut at the edge; and back.
+    /// Switches to the alternate screen, hides the cursor and disables line wrapping. `leave` reverses this.
     private static let enter = "\u{1B}[?1049h\u{1B}[?25l\u{1B}[?7l"
     private static let leave = "\u{1B}[?7h\u{1B}[?25h\u{1B}[?1049l"
-    /// How soon a key or a new size is noticed.
+    /// The interval in milliseconds for polling the keyboard and the terminal size.
     private static let pause: Int32 = 200
 
     private static let queue = DispatchQueue(label: "keys")
@@ -27,7 +27,7 @@ struct TopScreen: Sendable {
                 group.addTask { await watcher.keepAsking() }
                 group.addTask { await watcher.follow() }
                 group.addTask { await show(hasKeys: manner != nil) }
-                // The others end with the screen alone.
+                // The other two tasks run until cancelled, so this waits for `show`.
                 await group.next()
                 group.cancelAll()
             }
@@ -36,7 +36,7 @@ struct TopScreen: Sendable {
 
     private func write(_ text: String) { StandardStreams.output(Array(text.utf8)) }
 
-    /// Until it is cancelled, or the key for it is pressed.
+    /// Redraws the page until the task is cancelled or the user quits.
     private func show(hasKeys: Bool) async {
         var (order, skipped) = (TopModel.Order.instances, 0)
         var drawn: (at: ContinuousClock.Instant, size: TerminalDevice.Size)?
@@ -70,7 +70,7 @@ struct TopScreen: Sendable {
         }
     }
 
-    /// Keys that have been pressed; empty when none was for a while, nil when there will be none.
+    /// Returns the pending key presses. The result is empty on timeout and nil at end of input.
     private static func keys() async -> [UInt8]? {
         await withCheckedContinuation { continuation in
             queue.async { continuation.resume(returning: TerminalDevice.keys(withinMilliseconds: pause)) }

@@ -5,12 +5,12 @@ import RegistryClient
 import RegistryStore
 import Synchronization
 
-/// Keeps what `top` shows up to date: the server is asked how it is, and tells what changes by itself.
+/// Updates the model of `regdns top` by polling the server's status and following its event stream.
 final class TopWatcher: Sendable {
     private let api: APIClient
     private let state = Mutex(TopModel())
 
-    /// Changes before the start that are shown.
+    /// The number of changes from before startup to show.
     private static let backlog: Int64 = 50
 
     init(_ api: APIClient) { self.api = api }
@@ -23,7 +23,7 @@ final class TopWatcher: Sendable {
         if api.http.clients.count > 1 { _ = try await api.http.send(.GET, "/api/v1/definitions/regdns") }
     }
 
-    /// Asks once how the server is. What only operators are told stays empty for others.
+    /// Polls status, members and sources once. Data that the token may not read is left empty.
     func ask() async throws(UserError) {
         let server = KeptServer(api, connections: 0)
         let status = try await optional(server, "/api/v1/status")
@@ -37,7 +37,7 @@ final class TopWatcher: Sendable {
         }
     }
 
-    /// Nil when the server refuses to say it.
+    /// Returns the document at `path`, or nil if the server refuses the request.
     private func optional(_ server: KeptServer, _ path: String) async throws(UserError) -> JSONValue? {
         do throws(UserError) {
             return try await server.document(path)
@@ -47,7 +47,7 @@ final class TopWatcher: Sendable {
         }
     }
 
-    /// Asks once a second, until it is cancelled.
+    /// Polls once per second until the task is cancelled.
     func keepAsking() async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             do throws(UserError) {
@@ -60,7 +60,7 @@ final class TopWatcher: Sendable {
 
     // MARK: Services
 
-    /// Reads which instances there are.
+    /// Reloads the list of instances.
     func list() async throws {
         var instances: [(service: String, id: String, isUp: Bool)] = []
         let path = "/api/v1/instances?status=ALL&fields=service_name,status"
@@ -73,11 +73,9 @@ final class TopWatcher: Sendable {
         state.withLock { $0.list(all) }
     }
 
-    /// Follows what changes, until it is cancelled. After a break the list is read anew.
-    ///
-    /// - Parameter isNew: told once that it has heard what there was.
+    /// Follows the event stream until the task is cancelled, and reloads the instance list after a disconnect.
     func follow() async {
-        // What was before the list is heard once more, in the same order, and ends as the list has it.
+        // Replaying changes from before the listing is safe: they arrive in order and converge on the listed state.
         let start = model.status?.member("revision")?.int64Value ?? 0
         var backlog = Self.backlog
         var revision = max(0, start - backlog)
@@ -85,14 +83,14 @@ final class TopWatcher: Sendable {
             do {
                 try await KeptServer(api, connections: 0).events(after: revision) { event in
                     if let id = event.id.flatMap({ Int64($0) }) { revision = id }
-                    // Changes were missed.
+                    // The server no longer has the requested revision.
                     if event.name == "compacted" { throw Missed() }
                     backlog = 0
                     guard let instance = try? JSONValue.parse(Array(event.data.utf8)).member("instance") else { return }
                     state.withLock { $0.take(event.name, instance) }
                 }
             } catch is Missed {
-                // A server that has just started has fewer changes to tell.
+                // A recently started server has a shorter history, so retry with a smaller backlog.
                 backlog = backlog > 10 ? backlog / 2 : backlog - 1
                 if backlog > 0 {
                     revision = start - backlog
@@ -101,7 +99,7 @@ final class TopWatcher: Sendable {
                 }
                 continue
             } catch {
-                // Whoever asks how the server is says why.
+                // The status poll reports the failure.
             }
             guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
             let server = api.http.server.address
@@ -115,13 +113,13 @@ final class TopWatcher: Sendable {
         }
     }
 
-    /// Returns when the last changes have been heard, or a moment later when there are none.
+    /// Waits until the backlog of changes has arrived, or for about 1.5 seconds if there is none.
     func hearBacklog() async {
         let end = ContinuousClock.now + .milliseconds(1500)
         while ContinuousClock.now < end, model.changes.isEmpty {
             guard (try? await Task.sleep(for: .milliseconds(50))) != nil else { return }
         }
-        // They come together.
+        // The rest of the backlog follows the first event closely.
         try? await Task.sleep(for: .milliseconds(100))
     }
 

@@ -58,7 +58,7 @@ struct InstanceDetails: Sendable, Equatable {
         return .object(fields)
     }
 
-    /// Stored JSON as a value; nil if it is nested so deeply that a line containing it could not be parsed.
+    /// Parses stored JSON. Returns nil if it is nested so deeply that a line containing it could not be parsed.
     static func embeddable(_ text: [UInt8]) -> JSONValue? {
         let wrapped = try? JSONValue.parse(Array("[[".utf8) + text + Array("]]".utf8))
         return wrapped?.arrayValue?.first?.arrayValue?.first

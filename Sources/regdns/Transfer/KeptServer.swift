@@ -4,23 +4,25 @@ import NIOCore
 import NIOHTTP1
 import RegistryClient
 
-/// One server that is asked much: its connections are kept, and what it cannot take now is sent again.
+/// A client pinned to one server, for commands that send many requests. It pools connections and retries when the
+/// server is busy.
 struct KeptServer: Sendable {
     private let api: APIClient
     private let link: ServerLink
 
-    /// How long a server may refuse everything, as when it stops or its disk is full.
+    /// How long to retry while the server responds with 429 or 503, for example during shutdown or when its disk is
+    /// full.
     private static let patience: Duration = .seconds(20)
-    /// How long it may send nothing of a list, or of its changes.
+    /// The idle timeout for streamed lists and events.
     private static let silence: Duration = .seconds(60)
 
-    /// - Parameter api: the server that has answered last is the one.
+    /// Pins the server of `api` that responded most recently.
     init(_ api: APIClient, connections: Int) {
         self.api = api
         link = api.http.current.link(connections: connections)
     }
 
-    /// Sends what may be sent twice.
+    /// Sends an idempotent request, retrying after a 429 or 503 response.
     func send(_ method: HTTPMethod, _ path: String, type: String, body: [UInt8]) async throws(UserError) -> HTTPReply {
         let end = ContinuousClock.now + Self.patience
         while true {
@@ -38,7 +40,7 @@ struct KeptServer: Sendable {
         }
     }
 
-    /// A document of the admin API.
+    /// Fetches a JSON document from the HTTP API.
     func document(_ path: String) async throws(UserError) -> JSONValue {
         do throws(RegdnsError) {
             return try link.document(try await link.send(.GET, path))
@@ -47,9 +49,9 @@ struct KeptServer: Sendable {
         }
     }
 
-    /// Reads a long list and hands on its objects as they come.
+    /// Streams a long JSON list and passes each object to `take` as it arrives.
     ///
-    /// - Parameter earlier: how servers are asked that find the first question wrong.
+    /// - Parameter earlier: A fallback path for older servers that respond to `path` with 400.
     func objects(
         _ path: String, earlier: String? = nil, _ kind: ObjectSplitter.Kind,
         _ take: (JSONValue) async throws -> Void
@@ -90,9 +92,9 @@ struct KeptServer: Sendable {
         return true
     }
 
-    /// Follows the changes of the registry until the connection ends.
+    /// Streams registry events until the connection closes.
     ///
-    /// - Parameter revision: changes after this one come first.
+    /// - Parameter revision: The stream starts with the changes after this revision.
     func events(after revision: Int64, _ take: (ServerSentEvent) throws -> Void) async throws {
         let headers: HTTPHeaders = ["Accept": "text/event-stream", "Last-Event-ID": "\(revision)"]
         var (head, body) = try await open("/api/v1/events", headers: headers)
@@ -104,9 +106,9 @@ struct KeptServer: Sendable {
         }
     }
 
-    // MARK: Replies
+    // MARK: Responses
 
-    /// A reply whose body is read as it comes. Whoever has it finishes it.
+    /// Opens a streamed response. The caller must call `finish()` on the body.
     private func open(
         _ path: String, headers: HTTPHeaders = [:]
     ) async throws(UserError) -> (HTTPResponseHead, HTTPBody) {
@@ -125,7 +127,7 @@ struct KeptServer: Sendable {
         }
     }
 
-    /// Throws for a refusal that comes in place of a list.
+    /// Throws the server's error if a streamed response does not have status 200.
     private func accept(_ head: HTTPResponseHead, _ body: inout HTTPBody) async throws(UserError) {
         guard head.status != .ok else { return }
         var text: [UInt8] = []
@@ -133,7 +135,7 @@ struct KeptServer: Sendable {
         try accept(HTTPReply(status: Int(head.status.code), headers: head.headers, body: text))
     }
 
-    /// Throws for a refusal, in the words of whichever door refuses.
+    /// Throws for an error response. Understands the error formats of the HTTP API and the etcd v2 API.
     func accept(_ reply: HTTPReply) throws(UserError) {
         do throws(UserError) {
             _ = try api.accepted(reply)

@@ -1,14 +1,14 @@
-/// Lines of a file or of standard input, one after the other, however long the whole is.
+/// Reads a file or standard input line by line, with bounded memory.
 struct LineReader {
     struct Line {
         let number: Int
-        /// Nil for one that is too long to be kept.
+        /// The line's bytes, or nil if it exceeds the length limit.
         let text: [UInt8]?
 
         var isBlank: Bool { text?.allSatisfy { $0 == 0x20 || $0 == 0x09 || $0 == 0x0D } ?? false }
     }
 
-    /// More than any entry takes.
+    /// The line length limit, which is larger than any valid entry.
     static let octetsMax = 16 << 20
 
     private let file: StreamFile
@@ -16,7 +16,7 @@ struct LineReader {
     private var place = 0
     private var number = 0
     private var isOver = false
-    /// Octets read so far.
+    /// The number of bytes read so far.
     private(set) var octets = 0
 
     init(_ file: StreamFile) { self.file = file }
@@ -26,7 +26,7 @@ struct LineReader {
         text.starts(with: [0xEF, 0xBB, 0xBF]) ? Array(text.dropFirst(3)) : text
     }
 
-    /// Nil at the end; a last line may lack its end.
+    /// Returns the next line, or nil at end of input. The last line does not need a newline.
     mutating func next() async throws(StreamFile.Failure) -> Line? {
         var line: [UInt8] = []
         var length = 0

@@ -30,7 +30,7 @@ final class LineWriter {
         }
     }
 
-    /// - Parameter line: without the newline.
+    /// Appends `line` and a newline.
     func write(_ line: [UInt8]) throws(StreamFile.Failure) {
         buffer += line
         buffer.append(UInt8(ascii: "\n"))

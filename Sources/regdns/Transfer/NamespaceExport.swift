@@ -5,11 +5,13 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Turns everything that the server holds for one namespace into entries of an export, in the order in which `import`
-/// needs them: definitions, Consul nodes and sessions, instances, keys, directories.
+/// Converts everything in one namespace to export entries.
+///
+/// Entries are produced in the order that `import` needs: definitions, Consul nodes and sessions, instances, keys,
+/// directories.
 struct NamespaceExport {
     let registry: Registry
-    /// The keys of an etcd cluster outside the SkyDNS prefix; nil for other stores.
+    /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
     let outside: Registry?
     let consul: ConsulDoor
     let namespace: Namespace
@@ -21,7 +23,7 @@ struct NamespaceExport {
     private static let leaseTimeout: Duration = .seconds(45)
 
     func run(_ take: (TransferEntry) async throws -> Void) async throws {
-        // All lists are read first, so that a slow client still gets one moment's entries.
+        // Read all lists first, so that a slow client still gets the entries as of one point in time.
         let definitions = Self.entries(registry, namespace.with(.definitions))
         let ofConsul = Self.entries(registry, namespace.with(.consul))
         let registrations = Self.entries(registry, namespace)
@@ -33,7 +35,7 @@ struct NamespaceExport {
         for session in ofConsul.compactMap(consul.exportedSession) {
             try await take(TransferEntry(kind: .consulSession(session)))
         }
-        // The entry written last holds a contested instance ID, so those that lost one are exported first.
+        // When entries share an instance ID, the last one written owns it, so export the others first.
         try await instancesAndKeys(registrations.filter(\.hasLostItsID), take)
         try await instancesAndKeys(registrations.filter { !$0.hasLostItsID }, take)
         if let outside {
@@ -46,7 +48,8 @@ struct NamespaceExport {
         }
     }
 
-    /// Nil if the value is not a JSON object: a client of the external store may have written anything there.
+    /// Converts a stored definition. Returns nil if it is not a JSON object, which is possible because other clients
+    /// can write to an external store.
     func definition(_ entry: Entry) -> TransferEntry? {
         let text = registry.value(of: entry)
         guard case .object? = TransferEntry.parseDefinition(text) else { return nil }
@@ -88,7 +91,7 @@ struct NamespaceExport {
 
     // MARK: Instances
 
-    /// Nil if the instance has expired since it was listed.
+    /// Converts a stored instance. Returns nil if it has expired since it was listed.
     func instance(_ entry: Entry) async throws -> TransferEntry? {
         guard let registration = entry.registration, let instance = registration.instance else { return nil }
         var details = InstanceDetails()
@@ -128,8 +131,9 @@ struct NamespaceExport {
 
     // MARK: Leases
 
-    /// Nil if the entry has no lease or has expired. An etcd store learns the lengths of leases one by one after it
-    /// connects, and this waits for it.
+    /// Returns the entry's lease, or nil if it has none or has expired.
+    ///
+    /// An etcd store loads lease lengths one by one after it connects, so this may wait.
     private static func lease(of entry: Entry, in registry: Registry) async throws -> LeaseInfo? {
         guard entry.lease != nil else { return nil }
         let deadline = ContinuousClock.now + leaseTimeout
@@ -147,12 +151,12 @@ struct NamespaceExport {
         entry.lease != nil && registry.entry(namespace: entry.namespace, key: entry.key) == nil
     }
 
-    /// Rounded up, and at least 1.
+    /// Converts milliseconds to seconds, rounding up to at least 1.
     private static func seconds(_ milliseconds: Int64) -> Int64 { (max(1, milliseconds) - 1) / 1_000 + 1 }
 }
 
 extension Entry {
-    /// Whether the value names an instance ID that another entry holds.
+    /// Whether the value has an instance ID that another entry owns.
     var hasLostItsID: Bool { derivedIdentity != nil && registration?.instance?.id.isEmpty == false }
 }
 

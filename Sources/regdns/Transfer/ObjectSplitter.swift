@@ -1,24 +1,24 @@
-/// Finds the JSON objects of one kind in a long document while it comes, so that it is never in memory as a whole.
+/// Extracts JSON objects from a streamed document without holding the whole document in memory.
 struct ObjectSplitter {
-    /// Which objects are wanted.
+    /// Which objects to extract.
     enum Kind: Hashable, Sendable {
-        /// Those with so many others around them.
+        /// Objects nested inside exactly this many other objects.
         case within(Int)
-        /// Those that hold no other object.
+        /// Objects that contain no other object.
         case innermost
     }
 
     private let kind: Kind
-    /// Objects that have begun and not ended.
+    /// The number of currently open objects.
     private var depth = 0
     private var isQuoted = false
     private var isEscaped = false
-    /// What there is of the object that comes; nil between two.
+    /// The bytes of the object being collected, or nil between objects.
     private var object: [UInt8]?
 
     init(_ kind: Kind) { self.kind = kind }
 
-    /// Takes a piece of any length, and returns the objects that end in it.
+    /// Consumes a chunk of any length and returns the objects that it completes.
     mutating func feed(_ piece: [UInt8]) -> [[UInt8]] {
         var found: [[UInt8]] = []
         var start = 0

@@ -5,17 +5,18 @@ import RegistryStore
 struct RegistryDump {
     private let api: APIClient
     private let server: KeptServer
-    /// What sources like a Docker engine have brought, which they bring again.
+    /// Whether to include instances discovered by sources such as Docker.
     private let hasSources: Bool
 
-    /// - Parameter hasSources: whether what a source has brought is read as well.
     init(_ api: APIClient, _ server: KeptServer, hasSources: Bool = false) {
         self.api = api
         self.server = server
         self.hasSources = hasSources
     }
 
-    /// - Returns: false if the server predates `TransferAPI`. The entries are then limited to what its other APIs show.
+    /// Passes each entry to `take`.
+    ///
+    /// - Returns: False if the server predates `TransferAPI`. The entries are then limited to what its other APIs show.
     func run(_ take: (TransferEntry) async throws -> Void) async throws -> Bool {
         var isComplete = false
         let hasTransferAPI = try await server.lines(TransferAPI.exportPath + "?sources=\(hasSources)") { line in
@@ -46,9 +47,9 @@ struct RegistryDump {
         for (service, definition) in try await api.definitions() {
             try await take(TransferEntry(kind: .definition(service: service, text: definition.serialized())))
         }
-        // Keys of etcd's clients that are instances, too, with the whole of their leases.
+        // The full lease lengths of instances that were written as etcd keys. These are exported as keys below.
         var leases: [String: Int64] = [:]
-        // All others: the etcd API shows them once more.
+        // The identities of all other instances, so that their copies in the etcd API can be skipped.
         var known: Set<Int> = []
         try await server.objects(Self.instances, earlier: Self.instancesEarlier, .within(1)) { record in
             let source = record.member("source")?.stringValue
@@ -78,11 +79,11 @@ struct RegistryDump {
         instancesEarlier
         + "&fields=service_name,ttl,status,metadata,tags,priority,weight,text,ttl_answer,key,source"
 
-    /// Whether a key's value is that of an instance which has been read.
+    /// Returns whether a key's value represents an instance that has already been read.
     private static func isInstance(_ value: String, _ known: Set<Int>) -> Bool {
-        // Most other values are known by their first letters, and need not be read.
+        // The prefix check avoids parsing most other values.
         guard value.hasPrefix("{"), let json = try? JSONValue.parse(Array(value.utf8)) else { return false }
-        // With an etcd cluster behind the server each tag has a key of its own.
+        // With an etcd store, each tag has its own alias key.
         if json.member("alias_of") != nil { return true }
         guard let service = json.member("service")?.stringValue, let id = json.member("id")?.stringValue else {
             return false

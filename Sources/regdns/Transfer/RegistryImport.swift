@@ -1,34 +1,35 @@
 import HTTPClient
 
-/// Writes entries to a server, several at once. What is there already and needs no renewal is not sent, so that a run
-/// after one that was interrupted is short.
+/// Writes entries to a server with concurrent requests.
+///
+/// Unchanged entries without a lease are skipped, so resuming an interrupted import is fast.
 struct RegistryImport {
-    /// What became of an entry, or would.
+    /// What happened to an entry, or would happen in a dry run.
     enum Outcome: String, CaseIterable {
         case new
         case replaced
-        /// The same is there; its lease begins anew.
+        /// The server has an identical entry, and its lease restarts.
         case renewed
         case unchanged
         case refused
     }
 
     struct Refusal: Sendable {
-        /// Of the file.
+        /// The line number in the file.
         let line: Int
-        /// Nil where the line says nothing of which entry it is.
+        /// The entry's name, or nil if the line could not be parsed.
         var name: String?
         let why: String
     }
 
     struct Summary {
         var counts: [Outcome: Int] = [:]
-        /// The first ones.
+        /// The first `refusalsMax` refusals.
         var refusals: [Refusal] = []
-        /// Entries whose lease ends unless something renews them.
+        /// The number of entries that expire unless they are renewed.
         var leases = 0
 
-        /// Refusals that are kept: all of them are counted.
+        /// The limit on stored refusals. `counts` still includes all of them.
         static let refusalsMax = 1000
 
         mutating func add(_ refusal: Refusal) {
@@ -37,17 +38,17 @@ struct RegistryImport {
         }
     }
 
-    /// Requests at once.
+    /// The limit on concurrent requests.
     static let requestsMax = 16
 
     let upload: EntryUpload
-    /// What the server has, by identity.
+    /// The content hash of each entry on the server, keyed by identity hash.
     var present: [Int: Int] = [:]
-    /// In place of the leases of the file; nil keeps them.
+    /// The lease that replaces the leases in the file, or nil to keep them.
     let lease: TransferEntry.Lease?
-    /// Nothing is sent.
+    /// Whether this is a dry run, which sends nothing.
     let isDry: Bool
-    /// Told of each entry that is new or replaced, or would be.
+    /// Called for each entry before it is sent, or for every accepted entry in a dry run.
     let tell: (Outcome, TransferEntry) -> Void
     private(set) var summary = Summary()
 
@@ -66,15 +67,15 @@ struct RegistryImport {
         let line: Int
         let name: String
         let outcome: Outcome
-        /// Why it was refused; nil when it was taken.
+        /// Why the server refused the entry, or nil if it was accepted.
         var refusal: String?
-        /// What ends the whole run.
+        /// An error that aborts the whole import.
         var failure: UserError?
     }
 
-    /// Writes all entries of a file whose first line has been read.
+    /// Writes all entries of a file whose header has already been read.
     ///
-    /// - Parameter progress: told after each line how many octets have been read.
+    /// - Parameter progress: Called after each line with the number of bytes read.
     mutating func run(_ lines: inout LineReader, progress: (Int) -> Void) async throws {
         try await withThrowingTaskGroup(of: Sent.self) { group in
             // The instance ID that each request in flight claims, by the identity of its entry.
@@ -116,7 +117,7 @@ struct RegistryImport {
         }
     }
 
-    /// Nil for a line without an entry, or with a broken one.
+    /// Parses a line. Returns nil if it has no entry, or if it is invalid and was recorded as a refusal.
     private mutating func read(_ line: LineReader.Line) -> TransferEntry? {
         guard let text = line.text else {
             summary.add(Refusal(line: line.number, why: "the line is longer than \(LineReader.octetsMax) bytes"))
@@ -163,7 +164,7 @@ struct RegistryImport {
             do throws(UserError) {
                 try upload.server.accept(reply)
             } catch {
-                // Whoever is not let in now is not let in with the next entry either.
+                // An authentication failure or an unavailable server would affect every later entry too.
                 if reply.status == 401 || reply.status == 503 { sent.failure = error } else { sent.refusal = error.why }
             }
         } catch {

@@ -2,14 +2,14 @@ import Dispatch
 import Glibc
 import Persistence
 
-// SAFETY: `open`, `rename` and `unlink` read their paths, strings that live through the call; `read` writes at most
-// `buffer.count` octets into `buffer`, and `count` is set to what it has written; `write` reads at most as many octets
-// as the array has left, which lives through the call. Descriptors are closed once, by `deinit`. The
-// result of `realpath` is a C string that is copied and then freed once.
+// SAFETY: `open`, `rename` and `unlink` only read their path strings, which outlive the call. `read` writes at most
+// `buffer.count` bytes into `buffer`, and `count` is set to the number written. `write` reads at most the remaining
+// bytes of an array that outlives the call. Descriptors are closed once, by `deinit`. The C string returned by
+// `realpath` is copied and then freed once.
 
-/// A file, or a standard stream, that is read or written piece by piece, whatever its length.
+/// A file or standard stream of any length that is read or written in chunks.
 @safe final class StreamFile: Sendable {
-    /// What cannot be done, in the system's words.
+    /// A failed system call, described by `strerror`.
     struct Failure: Error {
         let why: String
 
@@ -18,9 +18,9 @@ import Persistence
 
     private let descriptor: Int32
     private let isOwn: Bool
-    /// Where the file is written until it is whole, and the name that it gets then.
+    /// The temporary path that is written, and the path that `finish` renames it to.
     private let names: (new: String, final: String)?
-    /// Waits for the disk, a pipe or a person hold up nobody else.
+    /// Runs blocking reads, so that waiting for a disk, pipe or terminal does not block the cooperative thread pool.
     private static let queue = DispatchQueue(label: "files")
 
     private init(_ descriptor: Int32, isOwn: Bool, names: (new: String, final: String)? = nil) {
@@ -40,8 +40,9 @@ import Persistence
         return StreamFile(descriptor, isOwn: true)
     }
 
-    /// For this user alone. An ordinary file gets its name in `finish`, so that nobody finds half of it; what stands in
-    /// its place until then stays.
+    /// Opens a file for writing with mode 0600.
+    ///
+    /// A regular file is written under a temporary name and replaces `path` atomically in `finish`.
     static func writing(_ path: String) throws(Failure) -> StreamFile {
         let path = linkTarget(of: path) ?? path
         var status = stat()
@@ -71,7 +72,7 @@ import Persistence
         return StreamFile(descriptor, isOwn: true, names: (path, path))
     }
 
-    /// What comes next; empty at the end.
+    /// Reads the next chunk. Returns an empty array at end of file.
     func read(octetsMax: Int = 256 << 10) async throws(Failure) -> [UInt8] {
         let result: Result<[UInt8], Failure> = await withCheckedContinuation { continuation in
             Self.queue.async { continuation.resume(returning: Self.piece(of: self.descriptor, octetsMax: octetsMax)) }
@@ -79,7 +80,7 @@ import Persistence
         return try result.get()
     }
 
-    /// Blocks its thread.
+    /// Reads one chunk from `descriptor`, blocking the calling thread.
     static func piece(of descriptor: Int32, octetsMax: Int) -> Result<[UInt8], Failure> {
         var failure: Failure?
         let octets = unsafe [UInt8](unsafeUninitializedCapacity: octetsMax) { buffer, count in
@@ -93,7 +94,7 @@ import Persistence
         return failure.map { .failure($0) } ?? .success(octets)
     }
 
-    /// Blocks its thread: who has nothing to wait for but this.
+    /// Writes all bytes, blocking the calling thread. Use it only where nothing else has to run meanwhile.
     func write(_ octets: [UInt8]) throws(Failure) {
         var done = 0
         while done < octets.count {
@@ -105,7 +106,7 @@ import Persistence
         }
     }
 
-    /// Nothing more comes: the file is on the disk when it gets its name.
+    /// Syncs the file to disk and renames it to its final path.
     func finish() throws(Failure) {
         guard let names else { return }
         guard fsync(descriptor) == 0, unsafe rename(names.new, names.final) == 0 else { throw .now }
@@ -114,7 +115,7 @@ import Persistence
         _ = OpenFile(directory, creating: false)?.sync()
     }
 
-    /// Leaves nothing of a file that did not become whole.
+    /// Deletes an unfinished file.
     func discard() {
         if let names { _ = unsafe unlink(names.new) }
     }

@@ -5,8 +5,8 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// The server's side of `regdns export` and `regdns import`. The other APIs each show only a part of an entry; these
-/// two routes read and write all of it.
+/// The server side of `regdns export` and `regdns import`. The other APIs each expose only part of an entry; these two
+/// routes read and write all of it.
 struct TransferAPI: Sendable {
     static let exportPath = "/api/v1/export"
     static let importPath = "/api/v1/import"
@@ -19,7 +19,7 @@ struct TransferAPI: Sendable {
 
     let registry: Registry
     let writer: any RegistryWriter
-    /// The keys of an etcd cluster outside the SkyDNS prefix; nil for other stores.
+    /// The etcd store's keys outside the SkyDNS prefix, or nil for other stores.
     let wide: WideKeyspace?
     let consul: ConsulDoor
     let leases: LeasePolicy

@@ -5,7 +5,7 @@ import RegistryStore
 extension TransferEntry {
     /// A line that is not a valid entry.
     struct Fault: Error {
-        /// Follows the file name and line number in a message.
+        /// The reason, worded to follow the file name and line number in a message.
         let why: String
 
         static func expected(_ what: String) -> Fault { Fault(why: "expected \(what)") }
@@ -98,7 +98,7 @@ extension TransferEntry {
         return .seconds(seconds)
     }
 
-    /// - Parameter instance: the instance as the HTTP API accepts or lists it.
+    /// - Parameter instance: The instance in the format that the HTTP API accepts or lists.
     init(instance: JSONValue, id: String?, details: InstanceDetails?, lease: Lease) throws(Fault) {
         guard let service = instance.member("service_name")?.stringValue, !service.isEmpty else {
             throw .expected("the name of a service in \"instance\".\"service_name\"")
@@ -129,14 +129,14 @@ extension TransferEntry {
     ]
 }
 
-/// Arbitrary bytes in a line: a string in `NAME` if they are UTF-8, and otherwise Base64 in `NAME_base64`.
+/// Encodes arbitrary bytes as a string in the field `NAME` if they are UTF-8, and otherwise as Base64 in `NAME_base64`.
 extension JSONValue {
     static func field(_ name: String, bytes: [UInt8]) -> (String, JSONValue) {
         if let text = String(validating: bytes, as: UTF8.self) { return (name, .string(text)) }
         return (name + "_base64", .string(Base64Text.encode(bytes)))
     }
 
-    /// Nil if the object has neither field.
+    /// Decodes the field `name` or its Base64 variant. Returns nil if the object has neither.
     func bytes(_ name: String) throws(TransferEntry.Fault) -> [UInt8]? {
         switch (member(name), member(name + "_base64")) {
         case (nil, nil): return nil

@@ -1,7 +1,7 @@
 import JSON
 import RegistryStore
 
-/// One entry of a registry, as `export` writes it on a line and `import` reads it.
+/// One registry entry, which is one line of an export file.
 struct TransferEntry: Sendable {
     /// The first line of a file.
     struct Header {
@@ -22,7 +22,7 @@ struct TransferEntry: Sendable {
 
         var isEnding: Bool { self != .never }
 
-        /// Nil for no lease.
+        /// Creates a lease of `seconds`, or `never` if it is nil.
         init(seconds: Int64?) { self = seconds.map { .seconds($0) } ?? .never }
     }
 
@@ -51,7 +51,7 @@ struct TransferEntry: Sendable {
     var kind: Kind
     var lease = Lease.never
 
-    /// What the entry is called in messages.
+    /// The entry's name in messages.
     var name: String {
         let names = identity.names.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "/")
         return switch kind {
@@ -74,7 +74,7 @@ struct TransferEntry: Sendable {
         }
     }
 
-    /// The instance ID that the entry names. If several entries name one ID, the entry written last holds it.
+    /// The instance ID that the entry claims. If several entries claim one ID, the last one written owns it.
     var claimedID: String? {
         switch kind {
         case .instance: identity.names.last.map { String(decoding: $0, as: UTF8.self) }
@@ -139,7 +139,8 @@ struct TransferEntry: Sendable {
         let content: Int
     }
 
-    /// The length and the ID of a lease are not content, because a server may assign others.
+    /// The hashes for comparing entries. A lease's length and ID are excluded, because the server may assign different
+    /// ones.
     var trace: Trace {
         var plain = self
         plain.replaceLease(with: lease.isEnding ? .usual : .never)
@@ -149,7 +150,7 @@ struct TransferEntry: Sendable {
         return Trace(identity: Self.hash(identity.kind, identity.names), content: content.finalize())
     }
 
-    /// `Trace.identity` of an instance.
+    /// Returns the identity hash of an instance, as in `trace`.
     static func identity(service: String, id: String) -> Int {
         hash("instance", [Array(service.utf8), Array(id.utf8)])
     }

@@ -17,7 +17,7 @@ struct V3GatewayTests {
 
     private func base64(_ text: String) -> String { text.data.base64EncodedString() }
 
-    @Test("Bytes as base64, long numbers as text, etcd's names; both spellings are read")
+    @Test("Bytes are base64, 64-bit numbers are strings, and both field spellings are accepted")
     func keyValues() async throws {
         for path in ["/v3/kv/put", "/v3beta/kv/put"] {
             let put = try await post(path, "{\"key\":\"\(base64("k"))\",\"value\":\"\(base64("v"))\",\"prevKv\":true}")
@@ -31,12 +31,12 @@ struct V3GatewayTests {
                     + "\"value\":\"dg==\"}],\"count\":\"1\"}"))
         #expect(answer.text.contains("\"raft_term\":\"2\""))
         #expect(answer.fields["access-control-allow-origin"] == "*")
-        // The same key over v2 would need a path: one store, two views.
+        // Both puts went to the shared store. The key is not a path, so v2 cannot see it.
         #expect(door.registry.revision == 3)
     }
 
     @Test(
-        "Errors as etcd 3.4's gateway gives them",
+        "Errors match etcd 3.4's gateway",
         arguments: [
             ("/v3/kv/range", "", 400, "etcdserver: key is not provided", 3),
             (
@@ -77,7 +77,7 @@ struct V3GatewayTests {
         #expect(answer.text == "{\"error\":\"\(message)\",\"message\":\"\(message)\",\"code\":\(code)}")
     }
 
-    @Test("A lock and the end of it")
+    @Test("A lock can be acquired and released")
     func lock() async throws {
         #expect(try await post("/v3/lease/grant", "{\"TTL\":\"60\",\"ID\":\"77\"}").status == 200)
         let lock = try await post("/v3/lock/lock", "{\"name\":\"\(base64("l"))\",\"lease\":\"77\"}")
@@ -86,7 +86,7 @@ struct V3GatewayTests {
         #expect(door.registry.entry(namespace: .default, key: Array("l/4d".utf8)) == nil)
     }
 
-    @Test("The list of members names the address that was called")
+    @Test("The member list contains the address that the client connected to")
     func members() async throws {
         let door = try Door(etcdAddresses: [EtcdAddress(host: "0.0.0.0", port: 2379)])
         let arrival = EtcdAddress(host: "::ffff:10.0.0.5", port: 2379)
@@ -95,7 +95,7 @@ struct V3GatewayTests {
         #expect(String(decoding: bytes, as: UTF8.self).contains("\"clientURLs\":[\"http://10.0.0.5:2379\"]"))
     }
 
-    @Test("What is no JSON, no route, no method")
+    @Test("Invalid JSON, unknown routes and wrong methods are rejected")
     func refusals() async throws {
         #expect(try await post("/v3/kv/range", "not json").status == 400)
         #expect(try await post("/v3/kv/range", "[]").status == 400)
@@ -105,7 +105,7 @@ struct V3GatewayTests {
         #expect(wrong.status == 405 && wrong.text == "Method Not Allowed\n")
     }
 
-    @Test("A lease kept alive once")
+    @Test("A keep-alive request renews the lease and returns one result")
     func keepAlive() async throws {
         #expect(try await post("/v3/lease/grant", "{\"TTL\":\"60\",\"ID\":\"77\"}").status == 200)
         let answer = try await post("/v3/lease/keepalive", "{\"ID\":77}")
@@ -113,14 +113,14 @@ struct V3GatewayTests {
         #expect(answer.text.hasSuffix("\"ID\":\"77\",\"TTL\":\"60\"}}\n"))
     }
 
-    @Test("A watch as lines, until the client goes", .timeLimit(.minutes(1)))
+    @Test("A watch streams JSON lines until the client disconnects", .timeLimit(.minutes(1)))
     func watch() async throws {
         let body = "{\"create_request\":{\"key\":\"\(base64("k"))\"}}"
         let reply = try await door.reply("POST", "/v3/watch", body: Array(body.utf8))
         guard case .events(let events) = reply.body else { throw Missing() }
         func next() async throws -> String { String(decoding: try required(await events.next()), as: UTF8.self) }
         #expect(try await next().hasSuffix("\"created\":true}}\n"))
-        // More than the lines that may wait: the watch stops and goes on.
+        // Exceed the line queue's limit, so that the watch pauses and resumes.
         for value in 0..<100 {
             try door.registry.apply([
                 .put(namespace: .default, key: [107], value: .bytes(Array("\(value)".utf8)), lease: .permanent)

@@ -35,7 +35,7 @@ struct V3LeaseTests {
     }
 
     @Test(
-        "What is asked for and what is granted",
+        "The granted TTL is the requested one, raised to the minimum",
         arguments: [(-9, 2), (0, 2), (1, 2), (2, 2), (60, 60), (9_000_000_000, 9_000_000_000)] as [(Int64, Int64)])
     func grant(asked: Int64, granted: Int64) throws {
         let lease = try self.granted(asked)
@@ -43,7 +43,7 @@ struct V3LeaseTests {
         #expect(try door.timeToLive(lease.id).grantedTtl == granted)
     }
 
-    @Test("Leases that are too long, or have a taken id")
+    @Test("Excessive TTLs, duplicate IDs and unknown leases are rejected")
     func refusals() throws {
         #expect(throws: GRPCStatus.leaseTooLong) { try granted(9_000_000_001) }
         #expect(throws: GRPCStatus.leaseTooLong) { try granted(.max) }
@@ -57,7 +57,7 @@ struct V3LeaseTests {
         #expect(try keepAlive(7).ttl == 0)
     }
 
-    @Test("In a cluster only leases of this node are said to be over", arguments: [UInt8(1), 77, 255])
+    @Test("In a cluster, only this node's own leases are reported as expired", arguments: [UInt8(1), 77, 255])
     func elsewhere(mark: UInt8) throws {
         var configuration = EtcdV3Configuration()
         configuration.hasSeveralMembers = true
@@ -76,12 +76,12 @@ struct V3LeaseTests {
         for foreign in [0, 7, -5, own ^ 1 << 55] {
             #expect(throws: GRPCStatus.leaseElsewhere) { try keepAlive(foreign) }
         }
-        // A client's own choice, whatever its marks are.
+        // A client-chosen ID works regardless of its tag bits.
         _ = try door.grant(60, id: 7)
         #expect(try keepAlive(7) == 60)
     }
 
-    @Test("Revoking deletes the keys in order under one revision; without keys it spends none")
+    @Test("Revoking deletes the keys in one revision, and uses no revision if there are none")
     func revoking() throws {
         let lease = try granted(60).id
         for key in ["b", "a"] { try door.put(key, "v", lease: lease) }
@@ -93,7 +93,7 @@ struct V3LeaseTests {
         #expect(try revoke(try granted(60).id).header.revision == 6)
     }
 
-    @Test("Kept alive it stays, else it ends with its keys")
+    @Test("A lease lives while it is renewed, and then expires with its keys")
     func life() throws {
         let lease = try granted(10).id
         try door.put("k", "v", lease: lease)
@@ -107,7 +107,7 @@ struct V3LeaseTests {
         #expect(try door.timeToLive(lease).ttl == -1)
     }
 
-    @Test("A v2 ttl is a lease: shown, kept alive and revoked, but not listed")
+    @Test("A v2 TTL is a lease that can be queried, renewed and revoked, but is not listed")
     func ownLease() throws {
         try door.registry.apply([
             .put(namespace: .default, key: [107], value: .bytes([118]), lease: .own(milliseconds: 10_000))
@@ -124,14 +124,14 @@ struct V3LeaseTests {
         #expect(try door.range("k").kvs.isEmpty)
     }
 
-    @Test("Leases are listed with the next to end first")
+    @Test("Leases are listed in order of expiry")
     func list() throws {
         let long = try granted(100).id
         let short = try granted(5).id
         #expect(try door.v3.lease.leases(EtcdLeaseLeasesRequest()).leases.map(\.id) == [short, long])
     }
 
-    @Test("A stream answers each request at once, and is cut when nobody reads")
+    @Test("A keep-alive stream responds immediately, and is ended if the client does not read")
     func stream() throws {
         var configuration = EtcdV3Configuration()
         configuration.unreadAnswersMax = 3

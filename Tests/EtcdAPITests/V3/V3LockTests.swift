@@ -5,7 +5,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// What a node that gossips refuses, and a lone one decides.
+/// Tests the transactions that a gossiping node rejects and a single node evaluates.
 @Suite("v3: comparisons in a cluster")
 struct V3LockTests {
     static let lease: Int64 = 0x1234_abcd
@@ -14,7 +14,7 @@ struct V3LockTests {
     /// The transactions that are rejected even with `--etcd-compare local`.
     static let locks: Set = ["a lock", "a lock among names", "a lock among names, around"]
 
-    /// What a transaction is, and whether a node that gossips may decide it.
+    /// Sample transactions, and whether a gossiping node may evaluate each.
     static let transactions: [(what: String, request: EtcdTxnRequest, isServed: Bool)] = [
         ("plain writes", .txn(then: [.put("/locks/a", lease: lease), .delete("/locks/b")]), true),
         ("a name created once", .txn(if: [.absent(name)], then: [.put(name, lease: lease)]), true),
@@ -75,7 +75,7 @@ struct V3LockTests {
         ),
     ]
 
-    @Test("What several nodes would decide differently is refused", arguments: transactions.indices)
+    @Test("A gossiping node rejects transactions that nodes could evaluate differently", arguments: transactions.indices)
     func refusal(index: Int) throws {
         let (what, request, isServed) = Self.transactions[index]
         let isLock = Self.locks.contains(what)

@@ -5,10 +5,10 @@ import Testing
 
 @testable import EtcdAPI
 
-@Suite("v3: clients that come from elsewhere")
+@Suite("v3: clients that move between nodes")
 struct V3MovingTests {
-    /// As confd does: of every answer it keeps the greatest revision, and after an end it goes on behind that one.
-    @Test("A watch that moves to another node is refused once, and then sees the next change", arguments: [1, 200])
+    /// The client behaves like confd: it remembers the greatest revision it has seen and resumes after it.
+    @Test("A watch that moves to another node is cancelled once, and then sees the next change", arguments: [1, 200])
     func moves(changes: Int) throws {
         let loop = EmbeddedEventLoop()
         let (here, there) = (try V3Door(mark: 200), try V3Door(mark: 3))
@@ -26,7 +26,7 @@ struct V3MovingTests {
         #expect(try client.responses().flatMap(\.events).map { String(decoding: $0.kv.value, as: UTF8.self) } == ["2"])
     }
 
-    @Test("Watches that are there go on when another one has moved the revision")
+    @Test("Existing watches continue after another watch has advanced the revision")
     func leap() throws {
         let loop = EmbeddedEventLoop()
         let door = try V3Door(mark: 3)
@@ -44,7 +44,7 @@ struct V3MovingTests {
         #expect(try quiet.responses().last?.header.revision == revision)
     }
 
-    @Test("Reading at a revision of another node is refused as compacted")
+    @Test("A read at another node's revision fails")
     func past() throws {
         let (here, there) = (try V3Door(mark: 200), try V3Door(mark: 3))
         let revision = try here.put("k", "1").header.revision

@@ -8,7 +8,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// The services `Lock` and `Election`, which are queues of keys.
+/// Tests the `Lock` and `Election` services, which are built on `KeyQueue`.
 @Suite("v3: locks and elections", .timeLimit(.minutes(1)))
 struct V3QueueTests {
     private let door: V3Door
@@ -59,14 +59,14 @@ struct V3QueueTests {
         _ = try await door.v3.election.resign(request)
     }
 
-    /// Waits until so many places of a queue are taken, and as many calls wait as watches of two keys say.
+    /// Waits until the queue has `count` keys and `waiting` blocked calls. Each blocked call has two watches.
     private func places(_ count: Int, waiting: Int) async throws {
         while try door.range("q/", "q0").count != count || door.v3.counters.watchers != 2 * waiting {
             try await Task.sleep(for: .milliseconds(1))
         }
     }
 
-    @Test("A lock goes on in the order in which it was asked for")
+    @Test("A lock is granted in request order")
     func order() async throws {
         for lease in 1...4 { _ = try door.grant(60, id: Int64(lease)) }
         let (holders, held) = AsyncStream.makeStream(of: Int.self)
@@ -89,7 +89,7 @@ struct V3QueueTests {
         try await places(0, waiting: 0)
     }
 
-    @Test("A lease that ends frees the lock, and ends the waiting")
+    @Test("An expired lease releases its lock or fails its wait")
     func leases() async throws {
         for (lease, seconds) in [(1, 20), (2, 5), (3, 60)] { _ = try door.grant(Int64(seconds), id: Int64(lease)) }
         _ = try await lock("q", 1)
@@ -108,7 +108,7 @@ struct V3QueueTests {
         #expect(try await long == "q/3")
     }
 
-    @Test("A client that leaves gives its place up, unless it has asked again")
+    @Test("A cancelled client leaves the queue, unless it has another call waiting")
     func leaving() async throws {
         for lease in 1...3 { _ = try door.grant(60, id: Int64(lease)) }
         _ = try await lock("q", 1)
@@ -127,7 +127,7 @@ struct V3QueueTests {
         #expect(try await last == "q/3")
     }
 
-    @Test("A lock that falls to a client that has gone is free for the next one")
+    @Test("A lock acquired by a cancelled client is released for the next one")
     func gone() async throws {
         for lease in 1...2 { _ = try door.grant(60, id: Int64(lease)) }
         let gone = Task {
@@ -140,7 +140,7 @@ struct V3QueueTests {
         #expect(try await lock("q", 2) == "q/2")
     }
 
-    @Test("Without a lease there is one of a minute; an unknown one is refused")
+    @Test("A lock without a lease gets a 60-second lease, and an unknown lease is rejected")
     func ownLease() async throws {
         let key = try await lock("q", 0)
         let lease = try #require(Int64(key.dropFirst(2), radix: 16))
@@ -149,7 +149,7 @@ struct V3QueueTests {
         try await places(1, waiting: 0)
     }
 
-    @Test("Leaders follow each other, and proclaim")
+    @Test("Candidates become leader in order, and only the leader can proclaim")
     func election() async throws {
         for lease in 1...2 { _ = try door.grant(60, id: Int64(lease)) }
         await #expect(throws: GRPCStatus(.unknown, "election: no leader")) { _ = try await leader("q") }
@@ -168,7 +168,7 @@ struct V3QueueTests {
         await #expect(throws: GRPCStatus(.unknown, "election: not leader")) { try await proclaim(first, "e") }
     }
 
-    @Test("Who observes is told of every leader, and of all that it proclaims")
+    @Test("An observer sees every leader and every proclamation")
     func observing() async throws {
         for lease in 1...2 { _ = try door.grant(60, id: Int64(lease)) }
         let loop = EmbeddedEventLoop()
@@ -199,7 +199,7 @@ struct V3QueueTests {
         #expect(try told() == [])
         try door.put("q/1", "e")
         #expect(try told() == ["q/1=e"])
-        // A client that does not read is told the present when it does.
+        // A slow client gets the current state when it resumes reading.
         stream.isWritable = false
         for value in 0..<200 { try door.put("q/1", "\(value)") }
         #expect(try told() == [])
@@ -210,7 +210,7 @@ struct V3QueueTests {
         #expect(stream.status == nil && door.v3.counters.watchers == 0)
     }
 
-    @Test("In a cluster both services are refused, and name the way out")
+    @Test("In a gossip cluster both services fail with an explanation")
     func refusal() throws {
         var configuration = EtcdV3Configuration()
         configuration.hasSeveralMembers = true

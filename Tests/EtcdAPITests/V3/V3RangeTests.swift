@@ -23,7 +23,7 @@ struct V3RangeTests {
         var testDescription: String { "\(target) \(order) limit \(limit)" }
     }
 
-    /// Agreed with etcd 3.4.23 by the conformance cases `v3-more-sort-*`.
+    /// Verified against etcd 3.4.23 by the conformance cases `v3-more-sort-*`.
     static let sorts = [
         Sort(target: .key, order: .none, limit: 0, expected: "abcd"),
         Sort(target: .key, order: .ascend, limit: 3, expected: "abc"),
@@ -32,14 +32,14 @@ struct V3RangeTests {
         Sort(target: .version, order: .descend, limit: 0, expected: "bacd"),
         Sort(target: .create, order: .descend, limit: 0, expected: "badc"),
         Sort(target: .mod, order: .none, limit: 0, expected: "cdab"),
-        // Without an order the limit comes first, and one more than asked for is sorted.
+        // Without a sort order, limit + 1 entries are read first and then sorted.
         Sort(target: .mod, order: .none, limit: 2, expected: "ca"),
         Sort(target: .mod, order: .descend, limit: 2, expected: "ba"),
         Sort(target: .value, order: .ascend, limit: 0, expected: "abdc"),
         Sort(target: .value, order: .descend, limit: 0, expected: "cabd"),
     ]
 
-    @Test("Sorted as etcd does: ties keep the order of keys, descending too", arguments: sorts)
+    @Test("Sorting matches etcd: ties stay in key order, even when descending", arguments: sorts)
     func sorting(_ sort: Sort) throws {
         for (key, value) in [("c", "2"), ("d", "1"), ("a", "1"), ("b", "0"), ("b", "1")] { try door.put(key, value) }
         let response = try door.range("a", "e") { request in
@@ -53,7 +53,7 @@ struct V3RangeTests {
     }
 
     @Test(
-        "Ranges as etcd names them",
+        "key and range_end select the same keys as in etcd",
         arguments: [
             ("b", "", "b"), ("a", "c", "ab"), ("b", "\\0", "bcd"), ("\\0", "\\0", "abcd"), ("c", "a", ""),
             ("b", "b", ""), ("x", "", ""), ("bb", "d", "c"),
@@ -66,7 +66,7 @@ struct V3RangeTests {
         #expect(!response.more)
     }
 
-    @Test("Limits and counts", arguments: [(0, 3, false), (-1, 3, false), (1, 1, true), (3, 3, false), (4, 3, false)])
+    @Test("limit, count_only and keys_only shape the result but not the count", arguments: [(0, 3, false), (-1, 3, false), (1, 1, true), (3, 3, false), (4, 3, false)])
     func limits(limit: Int64, given: Int, more: Bool) throws {
         for key in ["a", "b", "c"] { try door.put(key, "v") }
         let response = try door.range("a", "z") { $0.limit = limit }
@@ -79,7 +79,7 @@ struct V3RangeTests {
         #expect(try door.range("a", "z") { $0.keysOnly = true }.kvs.allSatisfy(\.value.isEmpty))
     }
 
-    @Test("Selected by revisions; the count is of all")
+    @Test("Revision filters select keys, and the count ignores them")
     func selection() throws {
         for key in ["a", "b", "c"] { try door.put(key) }
         try door.put("a", "again")
@@ -94,7 +94,7 @@ struct V3RangeTests {
         #expect(try selected { $0.maxCreateRevision = 2 } == "a")
     }
 
-    @Test("The past as it was; not the future, not what is compacted")
+    @Test("Past revisions are readable, but future and compacted ones are not")
     func past() throws {
         try door.put("a", "1")  // 2
         try door.put("b", "1")  // 3
@@ -121,7 +121,7 @@ struct V3RangeTests {
         #expect(try at(5) == ["b=2"])
     }
 
-    @Test("A number of another node or of an earlier start is compacted")
+    @Test("A revision from another node or an earlier run is reported as compacted")
     func foreign() throws {
         try door.put("a", "1")
         for number in [1 << 45, (3 << 45) + 7] as [Int64] {
@@ -129,7 +129,7 @@ struct V3RangeTests {
         }
     }
 
-    @Test("A registration of another door shows the value that is rendered for it, and its lease")
+    @Test("A registration made through another API has a rendered value and a lease")
     func registrations() throws {
         let instance = InstanceAttributes(
             service: "web", id: "1", tags: [], status: "UP", endpointType: "tcp", endpoint: "10.0.0.1:80",
@@ -147,7 +147,7 @@ struct V3RangeTests {
         #expect(lease.keys == [found.key])
     }
 
-    @Test("No key, no answer")
+    @Test("An empty key is rejected")
     func emptyKey() throws {
         #expect(throws: GRPCStatus.emptyKey) { try door.range("") }
         #expect(throws: GRPCStatus.emptyKey) { try door.range("", "\\0") }

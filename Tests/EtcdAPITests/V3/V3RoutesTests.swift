@@ -30,7 +30,7 @@ struct V3RoutesTests {
         try Messages.read(try call(path, try Messages.write(request)))
     }
 
-    @Test("Answers written by hand are those of the message objects")
+    @Test("Hand-encoded responses equal those from message objects")
     func handWritten() throws {
         let put = EtcdPutRequest.put("k", "value") { $0.prevKv = true }
         let first: EtcdPutResponse = try call("/etcdserverpb.KV/Put", put)
@@ -47,7 +47,7 @@ struct V3RoutesTests {
         }
     }
 
-    @Test("What many keys take part in is answered away from the event loop, and alike", arguments: [999, 1001])
+    @Test("Operations on many keys run off the event loop and give the same result", arguments: [999, 1001])
     func longAnswers(count: Int) async throws {
         for number in 0..<count { try door.put("k\(number)", "value") }
         let range = EtcdRangeRequest.range("k", "l")
@@ -75,7 +75,7 @@ struct V3RoutesTests {
         }
     }
 
-    @Test("One key, a count and a page are short, however many keys there are")
+    @Test("A single key, a count and a page are served immediately, however many keys exist")
     func shortAnswers() throws {
         for number in 0..<1200 { try door.put("k\(number)") }
         let requests: [EtcdRangeRequest] = [
@@ -87,7 +87,7 @@ struct V3RoutesTests {
         }
     }
 
-    @Test("An answer is not made longer than a connection may hold", arguments: [false, true])
+    @Test("A response larger than a connection's buffer limit is rejected", arguments: [false, true])
     func hugeAnswers(inTransaction: Bool) async throws {
         for number in 0..<10 { try door.put("k\(number)", String(repeating: "x", count: 1 << 20)) }
         // Seven times ten MiB.
@@ -104,7 +104,7 @@ struct V3RoutesTests {
     }
 
     @Test(
-        "Numbers as varints",
+        "Varints are encoded as SwiftProtobuf encodes them",
         arguments: [0, 1, 127, 128, 16_383, 16_384, 1 << 32, .max, -1, .min] as [Int64])
     func varints(number: Int64) throws {
         var message = EtcdKeyValue()
@@ -115,11 +115,11 @@ struct V3RoutesTests {
         #expect(WireSize.field(4, number) == buffer.readableBytes)
     }
 
-    @Test("A node is a cluster of its own")
+    @Test("A node presents itself as a single-member cluster")
     func node() throws {
         let members: EtcdMemberListResponse = try call("/etcdserverpb.Cluster/MemberList", EtcdMemberListRequest())
         #expect(members.members.map(\.name) == ["test"] && members.header.revision == 0)
-        // An address that stands for all of them leads nowhere.
+        // The wildcard address is omitted.
         #expect(members.members[0].clientUrls == ["http://127.0.0.1:2379"])
         let status: EtcdStatusResponse = try call("/etcdserverpb.Maintenance/Status", EtcdStatusRequest())
         #expect(status.leader == members.members[0].id && status.version == "3.4.23")
@@ -132,7 +132,7 @@ struct V3RoutesTests {
         #expect(health.status == .serving)
     }
 
-    @Test("What nightly jobs and configuration tools call")
+    @Test("Routine maintenance and user-listing calls succeed")
     func maintenance() throws {
         let users: EtcdUsersResponse = try call("/etcdserverpb.Auth/UserList", EtcdEmptyRequest())
         let roles: EtcdRolesResponse = try call("/etcdserverpb.Auth/RoleList", EtcdEmptyRequest())
@@ -145,7 +145,7 @@ struct V3RoutesTests {
         #expect(alarms.alarms.isEmpty)
     }
 
-    @Test("Members are called where the operator says, else where the client has called")
+    @Test("Member URLs are the advertised ones, or else the address that the client connected to")
     func memberURLs() throws {
         func urls(advertised: [String]) throws -> [String] {
             let v3 = EtcdV3(
@@ -162,7 +162,7 @@ struct V3RoutesTests {
         #expect(try urls(advertised: ["https://a.example:1"]) == ["https://a.example:1"])
     }
 
-    @Test("The hash of all keys is that of their content at a revision")
+    @Test("The key space hash depends on the content at a revision")
     func hashes() async throws {
         let hash = KeyspaceHash(context: door.v3.context)
         func kept(_ revision: Int64) async throws -> UInt32 {
@@ -181,7 +181,7 @@ struct V3RoutesTests {
         await #expect(throws: GRPCStatus.futureRevision) { _ = try await kept(revision + 2) }
     }
 
-    @Test("Refusals name the way out, and are never `unavailable`, which clients try again for ever")
+    @Test("Unsupported calls fail with an explanation, and never with Unavailable, which clients retry forever")
     func refusals() throws {
         var alarm = EtcdAlarmRequest()
         alarm.action = .activate
@@ -201,7 +201,7 @@ struct V3RoutesTests {
         }
     }
 
-    @Test("Bytes that are no message", arguments: ["KV/Put", "KV/Range", "KV/Txn", "Lease/LeaseGrant"])
+    @Test("Malformed messages are rejected", arguments: ["KV/Put", "KV/Range", "KV/Txn", "Lease/LeaseGrant"])
     func malformed(method: String) throws {
         let error = #expect(throws: GRPCStatus.self) {
             try call("/etcdserverpb.\(method)", ByteBuffer(bytes: [0x0a, 0x7f, 1]))

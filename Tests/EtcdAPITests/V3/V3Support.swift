@@ -8,8 +8,7 @@ import RegistryStore
 
 @testable import EtcdAPI
 
-/// The v3 services over a store of their own, without any listener. The store's revision 0 is etcd's 1, as in a new
-/// etcd.
+/// The v3 services over their own store, without a listener. Revisions start at 1, as in a new etcd.
 struct V3Door {
     let clock = VirtualClock()
     let registry: Registry
@@ -73,7 +72,7 @@ struct V3Door {
         _ = try v3.kv.compact(request)
     }
 
-    /// Lets time pass and ends what is due.
+    /// Advances the clock and expires leases.
     func wait(seconds: Int64) {
         clock.advance(milliseconds: seconds * 1000)
         _ = registry.expireDue()
@@ -163,7 +162,7 @@ extension EtcdCompare {
         return compare
     }
 
-    /// The key must be new.
+    /// A comparison that holds if the key does not exist.
     static func absent(_ key: String) -> EtcdCompare { compare(key, .create, .equal, .createRevision(0)) }
 }
 
@@ -178,13 +177,13 @@ extension EtcdEvent {
     }
 }
 
-/// A stream of a transport that takes what the test lets it take.
+/// A fake gRPC stream whose writability the test controls.
 final class FakeStream: GRPCServerStream {
     let loop: EmbeddedEventLoop
     var eventLoop: any EventLoop { loop }
     var isWritable = true
     var status: GRPCStatus?
-    /// Sends that the stream takes before it is full; nil for no end.
+    /// The number of sends before the stream becomes unwritable, or nil for no limit.
     var room: Int?
     private var sent: [ByteBuffer] = []
     private(set) var flushes = 0
@@ -201,14 +200,14 @@ final class FakeStream: GRPCServerStream {
     func flush() { flushes += 1 }
     func finish(_ status: GRPCStatus) { self.status = status }
 
-    /// The bytes sent since the last call.
+    /// Returns the messages sent since the last call.
     func takeBytes() -> [ByteBuffer] {
         defer { sent = [] }
         return sent
     }
 }
 
-/// A client's end of `Watch/Watch`.
+/// The client side of a `Watch/Watch` call.
 struct WatchClient {
     let stream: FakeStream
     let handler: WatchStream
@@ -251,12 +250,12 @@ struct WatchClient {
         try send(request)
     }
 
-    /// The responses since the last call, once the loop has done what it has to.
+    /// Runs the event loop, and returns the responses since the last call.
     func responses() throws -> [EtcdWatchResponse] {
         loop.run()
         return try stream.takeBytes().map { try Messages.read($0) }
     }
 
-    /// The events since the last call, as texts.
+    /// Returns the events since the last call, as text.
     func events() throws -> [String] { try responses().flatMap { $0.events.map(\.text) } }
 }

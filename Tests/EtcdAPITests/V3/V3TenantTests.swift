@@ -10,13 +10,13 @@ import Testing
 
 @testable import EtcdAPI
 
-/// No token of one tenant reads, counts or changes anything of another's on the etcd port, by any method.
+/// Tests that no method on the etcd port lets one tenant read, count or change another's data.
 ///
-/// Each method is called twice by the tenant `mine`: where `theirs` has keys, leases, a lock and an election, and where
-/// a third tenant has the same. Both answers must be the same, and what `theirs` has must be as before.
+/// The tenant `mine` calls each method twice: once where `theirs` has keys, leases, a lock and an election, and once
+/// where a third tenant has the same. The two responses must be equal, and the data of `theirs` must be unchanged.
 @Suite("v3: tenants and methods", .timeLimit(.minutes(1)))
 struct V3TenantTests {
-    /// Takes every token for the name of a tenant.
+    /// Treats every token as a tenant's name.
     private struct Gate: EtcdGate {
         func admit(token: String?) -> EtcdAdmission {
             token.map { .admitted(.keys(Namespace($0), prefixes: [])) } ?? .refused
@@ -26,7 +26,7 @@ struct V3TenantTests {
         func openSession(user: String, password: String) async -> EtcdSession { .refused }
     }
 
-    /// What is asked by each method that tenants may call: whoever adds one says here how it is asked.
+    /// Sample requests for every method that tenants may call. A new method must be added here.
     private static let questions: [String: [any Message]] = [
         "/etcdserverpb.KV/Range": [
             EtcdRangeRequest.range("k"), .range("\\0", "\\0"), .range("\\0", "\\0") { $0.countOnly = true },
@@ -60,7 +60,7 @@ struct V3TenantTests {
         "/v3electionpb.Election/Observe": [EtcdLeaderRequest.with { $0.name = "e".data }],
     ]
 
-    /// Those that go on and tell of changes.
+    /// The streaming methods that report changes.
     private static let listening: Set = ["/etcdserverpb.Watch/Watch", "/v3electionpb.Election/Observe"]
 
     private static func lease(_ id: Int64) -> EtcdLeaseGrantRequest { .with { ($0.id, $0.ttl) = (id, 60) } }
@@ -72,7 +72,7 @@ struct V3TenantTests {
         $0.leader = .with { ($0.name, $0.key, $0.rev, $0.lease) = ("e".data, "e/8".data, 8, 8) }
     }
 
-    /// A server whose other tenant has something of everything.
+    /// A server on which another tenant has keys, leases, a lock and an election.
     private struct World {
         let door: V3Door
         let handler: EtcdHTTPHandler
@@ -100,7 +100,7 @@ struct V3TenantTests {
             door.clock.advance(milliseconds: 5_000)
         }
 
-        /// The answer's octets, or the words with which the call is refused.
+        /// Returns the response bytes as text, or the error message.
         func ask(_ path: String, _ request: any Message, of tenant: String) async throws -> String {
             let (buffer, call) = (try Messages.write(request), GRPCCall(path: path, metadata: [("token", tenant)]))
             do throws(GRPCStatus) {
@@ -117,7 +117,7 @@ struct V3TenantTests {
             }
         }
 
-        /// What comes on a stream; who listens hears nothing of what the others change.
+        /// Returns a stream's messages. For watches, the other tenant also writes while the stream is open.
         private func listen(
             _ open: (any GRPCServerStream, GRPCCall) throws(GRPCStatus) -> any GRPCStreamHandler, _ request: ByteBuffer,
             _ call: GRPCCall
@@ -139,7 +139,7 @@ struct V3TenantTests {
             answers.map { String(decoding: $0.readableBytesView, as: UTF8.self) }.joined(separator: "|")
         }
 
-        /// All that the others have: keys, leases with what is left of them, and the past.
+        /// Returns the other tenant's keys, its leases with their remaining time, and a historical read.
         func content() throws -> [String] {
             let (registry, tenant) = (door.registry, Namespace(others))
             let past = try tenants.use(of: tenant).handler.v3?.kv.range(.range("k") { $0.revision = 4 }).kvs
@@ -150,7 +150,7 @@ struct V3TenantTests {
         }
     }
 
-    @Test("Nothing of another tenant is read, counted or changed")
+    @Test("No method reads, counts or changes another tenant's data")
     func isolation() async throws {
         let methods = try await World(others: "theirs").handler.routes.methods.keys.filter { path in
             let names = path.split(separator: "/")
@@ -174,7 +174,7 @@ struct V3TenantTests {
     }
 
     @Test(
-        "The port's pages know no other tenant either",
+        "No HTTP path reads or changes another tenant's data",
         arguments: [
             ("GET", "/v2/keys/?recursive=true"), ("GET", "/v2/keys/k"), ("PUT", "/v2/keys/k?value=x"),
             ("PUT", "/v2/keys/k?value=x&prevExist=true"), ("DELETE", "/v2/keys/k"),

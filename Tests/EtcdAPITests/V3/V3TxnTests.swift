@@ -13,7 +13,7 @@ struct V3TxnTests {
 
     init() throws { door = try V3Door() }
 
-    @Test("All writes share a revision; headers inside say what a reader there sees")
+    @Test("All writes share one revision, and inner headers have the revision that each operation sees")
     func headers() throws {
         try door.put("a", "1")
         let response = try door.txn(then: [
@@ -33,7 +33,7 @@ struct V3TxnTests {
         #expect(try door.txn(then: [.range("a")]).header.revision == 3)
     }
 
-    @Test("A range of the past inside a transaction does not see its writes")
+    @Test("A historical range inside a transaction does not see the transaction's writes")
     func past() throws {
         try door.put("a", "1")
         try door.put("a", "2")
@@ -45,7 +45,7 @@ struct V3TxnTests {
         #expect(try door.range("x").kvs.isEmpty)
     }
 
-    @Test("Conditions are looked at before anything is written")
+    @Test("Nested comparisons are evaluated before any write")
     func nested() throws {
         let response = try door.txn(
             if: [.absent("a")],
@@ -59,7 +59,7 @@ struct V3TxnTests {
         #expect(try door.range("c").kvs.isEmpty)
     }
 
-    @Test("One operation that fails takes all back")
+    @Test("One failing operation rolls back the whole transaction")
     func rollBack() throws {
         try door.put("a", "1")
         #expect(throws: GRPCStatus.leaseNotFound) {
@@ -79,8 +79,8 @@ struct V3TxnTests {
     typealias Target = EtcdCompare.CompareTarget
     typealias Value = EtcdCompare.OneOf_TargetUnion
 
-    /// For a key with value `m`, version 2, created at 2, changed at 3, without lease: a target, and what is less than,
-    /// equal to and greater than it.
+    /// For each target, values below, equal to and above those of a key with value `m`, version 2, create revision 2,
+    /// mod revision 3 and no lease.
     static let values: [(Target, [Value])] = [
         (.version, [.version(1), .version(2), .version(3)]),
         (.create, [.createRevision(1), .createRevision(2), .createRevision(3)]),
@@ -89,7 +89,7 @@ struct V3TxnTests {
         (.lease, [.lease(-1), .lease(0), .lease(1)]),
     ]
 
-    @Test("Comparisons of a key that is there", arguments: 0..<5)
+    @Test("Every comparison works on an existing key", arguments: 0..<5)
     func compare(target: Int) throws {
         try door.put("k", "")
         try door.put("k", "m")
@@ -105,7 +105,7 @@ struct V3TxnTests {
         }
     }
 
-    @Test("An absent key compares as zero, and its value with nothing", arguments: 0..<5)
+    @Test("An absent key compares as zero, and fails every value comparison", arguments: 0..<5)
     func compareAbsent(target: Int) throws {
         let target = Self.values[target].0
         let expected: [(EtcdCompare.CompareResult, Bool)] = [
@@ -118,7 +118,7 @@ struct V3TxnTests {
         #expect(!(try door.txn(if: [.compare("none", .value, .notEqual, .value("x".data))]).succeeded))
     }
 
-    @Test("A comparison of a range must hold for each key; of none as for an absent one")
+    @Test("A range comparison must hold for every key, and an empty range compares as an absent key")
     func compareRange() throws {
         for key in ["k/1", "k/2", "k/2"] { try door.put(key, "v") }
         func holds(_ compare: EtcdCompare) throws -> Bool { try door.txn(if: [compare]).succeeded }
@@ -128,9 +128,9 @@ struct V3TxnTests {
         #expect(!(try holds(.compare("x/", to: "x0", .version, .greater, .version(0)))))
     }
 
-    // MARK: What is refused
+    // MARK: Validation
 
-    /// Agreed with etcd 3.4.23 by the conformance case `v3-more-txn-overlaps`.
+    /// Verified against etcd 3.4.23 by the conformance case `v3-more-txn-overlaps`.
     static let overlaps: [(operations: [EtcdRequestOp], isTaken: Bool)] = [
         ([.put("b"), .put("b")], false),
         ([.delete("b"), .put("b")], false),
@@ -150,7 +150,7 @@ struct V3TxnTests {
         ([.txn(then: [.txn(then: [.put("x")])]), .delete("w", "y")], false),
     ]
 
-    @Test("A key is written once", arguments: overlaps.indices)
+    @Test("A transaction cannot write the same key twice", arguments: overlaps.indices)
     func overlap(index: Int) throws {
         let (operations, isTaken) = Self.overlaps[index]
         if isTaken {
@@ -165,7 +165,7 @@ struct V3TxnTests {
         (0..<count).map { .put("\(prefix)\($0)") }
     }
 
-    @Test("At most 128 operations, those around counted in")
+    @Test("A transaction has at most 128 operations, including those of enclosing transactions")
     func operations() throws {
         #expect(throws: GRPCStatus.tooManyOperations) { try door.txn(then: puts(129)) }
         #expect(throws: GRPCStatus.tooManyOperations) { try door.txn(then: [.txn(then: puts(128))]) }
@@ -179,7 +179,7 @@ struct V3TxnTests {
         #expect(throws: GRPCStatus.emptyKey) { try door.txn(else: [.delete("")]) }
     }
 
-    @Test("A set of ranges says the same as one by one", arguments: 0..<20 * SeededRandom.effort)
+    @Test("KeyRangeSet agrees with checking each range", arguments: 0..<20 * SeededRandom.effort)
     func ranges(seed: Int) {
         var random = SeededRandom(seed: UInt64(seed))
         func anyKey() -> [UInt8] { random.bytes(upTo: 3, of: [97, 98, 99]) }

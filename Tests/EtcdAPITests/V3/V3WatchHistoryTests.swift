@@ -7,7 +7,7 @@ import Testing
 
 @testable import EtcdAPI
 
-/// Random changes, watches and slow clients against the list of all events.
+/// Checks random changes, watches and slow clients against a list of all events.
 @Suite("v3: watches against a model")
 struct V3WatchHistoryTests {
     private struct Watched {
@@ -20,7 +20,7 @@ struct V3WatchHistoryTests {
 
     private static let names = ["a", "a/1", "a/2", "ab", "b", "b/1"]
 
-    @Test("Every watch sees what happened in its range since its start, once and in order", arguments: 0..<20)
+    @Test("Every watch sees each event in its range since its start, once and in order", arguments: 0..<20)
     func histories(seed: Int) throws {
         var random = SeededRandom(seed: UInt64(seed))
         let door = try V3Door()
@@ -33,7 +33,7 @@ struct V3WatchHistoryTests {
             for response in try clients[client].responses() where !response.events.isEmpty {
                 let place = try #require(watched.firstIndex { $0.client == client && $0.id == response.watchID })
                 watched[place].seen += response.events.map(\.text)
-                // Events of one revision are never parted.
+                // The header's revision is never behind the events.
                 let last = response.events.last?.kv.modRevision
                 #expect(response.header.revision >= last ?? 0)
             }
@@ -90,7 +90,7 @@ struct V3WatchHistoryTests {
         }
     }
 
-    @Test("The index finds the groups that a scan finds", arguments: 0..<20 * SeededRandom.effort)
+    @Test("WatchIndex finds the same groups as a linear scan", arguments: 0..<20 * SeededRandom.effort)
     func index(seed: Int) {
         var random = SeededRandom(seed: UInt64(seed))
         let alphabet: [UInt8] = [0, 97, 98, 255]

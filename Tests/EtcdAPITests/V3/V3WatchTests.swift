@@ -28,7 +28,7 @@ struct V3WatchTests {
         #expect(hub.position == fixture.v3.context.registry.revision)
     }
 
-    @Test("Created, then each revision in one response, then cancelled")
+    @Test("A watch is created, gets each revision in one response, and can be cancelled")
     func live() throws {
         let (door, client) = try setUp()
         try door.put("a/1", "before")
@@ -57,7 +57,7 @@ struct V3WatchTests {
         #expect(client.stream.flushes > 0)
     }
 
-    @Test("Changes of before are not told to who watches from now on, also when they were not yet distributed")
+    @Test("A watch from the current revision gets no earlier changes, even undistributed ones")
     func fromNow() throws {
         let (door, client) = try setUp()
         try client.create("k")
@@ -70,7 +70,7 @@ struct V3WatchTests {
         #expect(try late.events() == ["+k=2@3"])
     }
 
-    @Test("An equal put is an event; a renewal of a ttl is none")
+    @Test("An identical put produces an event, but a TTL renewal does not")
     func renewals() throws {
         let (door, client) = try setUp()
         try client.create("k")
@@ -92,7 +92,7 @@ struct V3WatchTests {
         #expect(try client.events() == ["+k=v@7", "-k@8"])
     }
 
-    @Test("Filters and previous values")
+    @Test("Filters drop events, and prev_kv adds previous values")
     func filters() throws {
         let (door, client) = try setUp()
         try client.create("k", id: 1) { $0.filters = [.noput] }
@@ -117,7 +117,7 @@ struct V3WatchTests {
     }
 
     @Test(
-        "What cannot be watched is created and cancelled in one",
+        "An invalid watch is created and cancelled in one response",
         arguments: [
             Bad(key: "b", end: "a", id: 0, reason: "mvcc: watcher range is empty"),
             Bad(key: "b", end: "b", id: 0, reason: "mvcc: watcher range is empty"),
@@ -133,14 +133,14 @@ struct V3WatchTests {
         #expect(answers[0].cancelReason == bad.reason)
     }
 
-    @Test("Ids are the client's, or the next free one")
+    @Test("A watch gets the client's ID or the next free one")
     func ids() throws {
         let (_, client) = try setUp()
         for id in [0, 1, 0, -1, 0] as [Int64] { try client.create("a", id: id) }
         #expect(try client.responses().map(\.watchID) == [0, 1, 2, -1, 3])
     }
 
-    @Test("From the past, from what is compacted to, from before it, from the future")
+    @Test("A watch can start in the past or the future, but not before the compaction revision")
     func starts() throws {
         let (door, client) = try setUp()
         for value in 2...6 { try door.put("k", "\(value)") }
@@ -170,7 +170,7 @@ struct V3WatchTests {
         #expect(door.v3.counters.watchersCompacted == 3)
     }
 
-    @Test("A watch from the future alone is woken in time")
+    @Test("A watch from a future revision is woken even if it is the only one")
     func future() throws {
         let (door, client) = try setUp()
         try client.create("k", start: 4)
@@ -183,7 +183,7 @@ struct V3WatchTests {
         #expect(try client.events() == ["+k=4@4"])
     }
 
-    @Test("A stream that takes no more reads on from where it was, others go on meanwhile")
+    @Test("A blocked stream resumes where it stopped, and does not delay others")
     func slow() throws {
         let (door, slow) = try setUp()
         let quick = WatchClient(door.v3, on: loop)
@@ -209,7 +209,7 @@ struct V3WatchTests {
         #expect(try slow.events() == ["+k=401@401"])
     }
 
-    @Test("A stream that is too slow for the feed is told what it missed: a compaction")
+    @Test("A stream that falls behind the feed is cancelled as compacted")
     func tooSlow() throws {
         var limits = RegistryLimits()
         limits.feedEvents = 10
@@ -232,7 +232,7 @@ struct V3WatchTests {
         #expect(try client.events() == ["+other=31@31"])
     }
 
-    @Test("More at once than the feed keeps cancels also who was in step")
+    @Test("A burst larger than the feed also cancels synced watches")
     func burst() throws {
         var limits = RegistryLimits()
         limits.feedEvents = 10
@@ -246,7 +246,7 @@ struct V3WatchTests {
         #expect(try client.events().count == 10)
     }
 
-    @Test("Progress is told after the events before it")
+    @Test("A progress response follows the events that precede it")
     func progress() throws {
         let (door, client) = try setUp()
         try client.create("k")
@@ -266,7 +266,7 @@ struct V3WatchTests {
         #expect(try client.responses().map(\.watchID) == [0, -1])
     }
 
-    @Test("A quiet watch is told the revision from time to time when it asked for it")
+    @Test("An idle watch with progress_notify periodically gets the current revision")
     func notifications() throws {
         let (door, client) = try setUp()
         try client.create("k", id: 1) { $0.progressNotify = true }
@@ -287,7 +287,7 @@ struct V3WatchTests {
         #expect(try client.responses().isEmpty)
     }
 
-    @Test("Long responses are cut between revisions, within one when fragments are asked for")
+    @Test("Large responses are split between revisions, or within one if fragments are allowed")
     func fragments() throws {
         let (door, client) = try setUp()
         try client.create("k", "l", id: 1)
@@ -314,7 +314,7 @@ struct V3WatchTests {
         #expect(responses.allSatisfy { !$0.fragment })
     }
 
-    @Test("Bounds of watches, and what is left when streams close")
+    @Test("Watch limits are enforced, and closing a stream frees its watches")
     func bounds() throws {
         var configuration = EtcdV3Configuration()
         configuration.watchersPerStreamMax = 2
@@ -342,7 +342,7 @@ struct V3WatchTests {
         #expect(second.stream.takeBytes().isEmpty)
     }
 
-    @Test("Bytes that are no request end the stream; an empty request says nothing")
+    @Test("A malformed request ends the stream, and an empty one is ignored")
     func malformed() throws {
         let (_, client) = try setUp()
         try client.send(EtcdWatchRequest())

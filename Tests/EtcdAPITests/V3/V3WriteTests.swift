@@ -14,7 +14,7 @@ struct V3WriteTests {
 
     init() throws { door = try V3Door() }
 
-    @Test("Each put is a revision, an equal one too; versions count from creation")
+    @Test("Every put creates a revision, even an identical one, and versions count from creation")
     func numbers() throws {
         for revision in 2...4 as ClosedRange<Int64> {
             #expect(try door.put("a", "same").header.revision == revision)
@@ -27,7 +27,7 @@ struct V3WriteTests {
         #expect((again.createRevision, again.modRevision, again.version) == (6, 6, 1))
     }
 
-    @Test("The previous value on demand")
+    @Test("The previous value is returned only with prev_kv")
     func previous() throws {
         #expect(!(try door.put("a", "1") { $0.prevKv = true }.hasPrevKv))
         #expect(try door.put("a", "2") { $0.prevKv = true }.prevKv.text == "a=1")
@@ -59,7 +59,7 @@ struct V3WriteTests {
         Flags(value: "x", lease: 0, ignoreValue: false, ignoreLease: true, exists: true, error: nil),
     ]
 
-    @Test("Flags that keep value or lease", arguments: flagCases)
+    @Test("ignore_value and ignore_lease behave as in etcd", arguments: flagCases)
     func keeping(_ flags: Flags) throws {
         if flags.exists { try door.put("k", "old") }
         let before = door.registry.revision
@@ -80,7 +80,7 @@ struct V3WriteTests {
         }
     }
 
-    @Test("Deletes by key, prefix and to the end, under one revision")
+    @Test("Deletes by key, by prefix and to the end each use one revision")
     func delete() throws {
         for key in ["a", "a/1", "a/2", "b"] { try door.put(key, "v") }
         #expect(try door.delete("a/", "a0").deleted == 2)
@@ -90,10 +90,10 @@ struct V3WriteTests {
         #expect(throws: GRPCStatus.emptyKey) { try door.delete("") }
     }
 
-    @Test("Requests to write are bounded as etcd's are", arguments: [(0, true), (1, false)])
+    @Test("Write requests have the same size limit as in etcd", arguments: [(0, true), (1, false)])
     func size(excess: Int, isTaken: Bool) throws {
         var request = EtcdPutRequest.put("big")
-        // 26 bytes are the request around the value, and what etcd wraps around it (measured).
+        // The request's other fields and etcd's overhead take 26 bytes (measured).
         request.value = Data(repeating: 120, count: KVService.requestBytesMax - 26 + excess)
         let bytes = try Messages.write(request).readableBytes
         if isTaken {
@@ -103,7 +103,7 @@ struct V3WriteTests {
         }
     }
 
-    @Test("Puts that are read by hand say what SwiftProtobuf reads, whatever comes")
+    @Test("The hand-written put decoder agrees with SwiftProtobuf on any input")
     func putsAsBytes() throws {
         var random = SeededRandom(test: "puts")
         for _ in 0..<(500 * SeededRandom.effort) {
@@ -121,7 +121,7 @@ struct V3WriteTests {
         }
     }
 
-    @Test("A full store is etcd's full database; a long key says so")
+    @Test("A full store returns etcd's no-space error, and an overlong key is an invalid argument")
     func full() throws {
         var limits = RegistryLimits()
         limits.maxEntries = 1

@@ -4,11 +4,11 @@ import Testing
 
 @testable import RegistryStore
 
-/// What time does to a cluster node: origins are forgotten, and a long isolation is noticed.
+/// Long-term behaviour of a cluster node: idle origins are discarded, and long isolation is detected.
 struct ClusterLifeTests {
     private static let hour: Int64 = 3_600_000
 
-    /// Lets hours pass as a running node does.
+    /// Advances the clock hour by hour, running the periodic expiry each time.
     private static func pass(_ hours: Int, _ pair: SyncPair) {
         for _ in 0..<hours {
             pair.clock.advance(milliseconds: hour)
@@ -16,7 +16,7 @@ struct ClusterLifeTests {
         }
     }
 
-    @Test("an origin without entries and tombstones is forgotten a day after the time of tombstones, everywhere")
+    @Test("All nodes discard an idle origin a day after the tombstone retention time")
     func idleOrigins() throws {
         let pair = try SyncPair()
         let third = try Fixture(node: "c", origin: 0xc3, clock: pair.clock)
@@ -31,7 +31,7 @@ struct ClusterLifeTests {
         Self.pass(47, pair)
         #expect(pair.a.registry.context().origins[0xc3] != nil)
         Self.pass(3, pair)
-        // They were given the origin at different times, and a late session does not bring it back for another 48 h.
+        // The nodes learned of the origin at different times. A late session must not revive it for another 48 h.
         let isKnown = [pair.a, pair.b].map { $0.registry.context().origins[0xc3] != nil }
         if isKnown.contains(true) {
             try SyncPair.sync(pair.a.registry, to: pair.b.registry)
@@ -46,7 +46,7 @@ struct ClusterLifeTests {
         }
     }
 
-    @Test("an origin that is told of again keeps the age that it has elsewhere")
+    @Test("An idle origin received from a peer retains its idle time")
     func idleAge() throws {
         let pair = try SyncPair()
         let row = SyncOrigin(origin: 9, head: 4, gaps: [], floor: 4, idleMilliseconds: 47 * Self.hour)
@@ -60,7 +60,7 @@ struct ClusterLifeTests {
         #expect(pair.a.registry.context().origins[9] == nil)
     }
 
-    @Test("an origin with an entry is never forgotten")
+    @Test("An origin with an entry is never discarded")
     func liveOrigin() throws {
         let pair = try SyncPair()
         try pair.a.put(pair.a.key("k"), "v")
@@ -69,7 +69,7 @@ struct ClusterLifeTests {
         #expect(pair.b.registry.context().completeHead(origin: 0xa1) == 1)
     }
 
-    @Test("a long isolation is reported once and removes nothing")
+    @Test("A long isolation is reported once and removes nothing")
     func isolation() throws {
         let pair = try SyncPair()
         try pair.a.register("s", "foreign", lease: .own(milliseconds: 1000))
@@ -83,7 +83,7 @@ struct ClusterLifeTests {
         #expect(pair.b.keys().count == 2)
     }
 
-    @Test("a node that agrees with a peer is not alone")
+    @Test("A matching summary or digest resets the isolation timer")
     func agreement() throws {
         let pair = try SyncPair()
         try pair.a.put(pair.a.key("permanent"), "v")
@@ -96,7 +96,7 @@ struct ClusterLifeTests {
         #expect(pair.b.registry.takeIsolation() == nil)
     }
 
-    @Test("digests say who lacks what, and when two nodes that should agree do not")
+    @Test("Comparing digests shows which node is behind, and detects divergence")
     func verdicts() throws {
         let pair = try SyncPair()
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .covered)
@@ -108,14 +108,14 @@ struct ClusterLifeTests {
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .covered)
         #expect(pair.a.registry.compare(with: pair.b.registry.digest()) == .lacking)
         try SyncPair.sync(pair.b.registry, to: pair.a.registry)
-        // A claim without the operation: a fault that nothing but the hashes shows.
+        // Mark an operation as applied without applying it: a bug that only the hashes reveal.
         try pair.a.put(pair.a.key("c"), "1")
         pair.b.registry.state.withLock { $0.core.context.setAll(origin: 0xa1, through: 2) }
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .diverged)
         #expect(pair.a.registry.compare(with: pair.b.registry.digest()) == .diverged)
     }
 
-    @Test("an operation that claims to be this process's own is not believed")
+    @Test("A remote operation with this process's own origin is ignored")
     func forgedOrigin() throws {
         let pair = try SyncPair()
         let forged = RemoteOperation(

@@ -3,9 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Contexts against plain sets of dots, and the hashes of stores against the sets of operations they took over.
+/// Checks causal contexts against plain sets of dots, and digests against the sets of applied operations.
 struct ContextPropertyTests {
-    @Test("joining two contexts is the union of their dots")
+    @Test("Joining two contexts gives the union of their dots")
     func union() {
         var random = SeededRandom(test: "context union")
         for _ in 0..<200 * SeededRandom.effort {
@@ -42,7 +42,7 @@ struct ContextPropertyTests {
         }
     }
 
-    @Test("a join beyond the bounds keeps the lowest gaps and claims nothing that is not known")
+    @Test("A join beyond the limits retains the lowest gaps and claims no unknown operation")
     func bounded() throws {
         var limits = RegistryLimits()
         limits.maxOrigins = 2
@@ -68,7 +68,7 @@ struct ContextPropertyTests {
         #expect(!context.contains(origin: 2, sequence: 1))
     }
 
-    /// A store with the index of replication.
+    /// Merges the batches into a new replicating store and returns its summary and digest.
     private static func store(_ batches: [[RemoteOperation]]) throws -> (summary: ReplicaSummary, digest: ReplicaDigest)
     {
         var core = try MergeTests.store()
@@ -79,7 +79,7 @@ struct ContextPropertyTests {
         return (core.summary(), core.digest())
     }
 
-    @Test("any three of the small universe: every order, repetition and batching gives one digest (I2)")
+    @Test("Any three operations give one digest regardless of order, repetition and batching (I2)")
     func smallUniverse() throws {
         let operations = Array(MergeTests.operations.prefix(9)) + MergeTests.operations[9..<12]
         for (i, a) in operations.enumerated() {
@@ -98,7 +98,7 @@ struct ContextPropertyTests {
         }
     }
 
-    @Test("random operations in random batches: one digest, made anew or kept up to date (I1)")
+    @Test("Random operations in random batches give one digest, rebuilt or maintained incrementally (I1)")
     func shuffled() throws {
         var random = SeededRandom(test: "digests of shuffled operations")
         for _ in 0..<20 * SeededRandom.effort {
@@ -122,7 +122,7 @@ struct ContextPropertyTests {
         }
     }
 
-    @Test("the digest of a write taken back, or made with the index there already, is that of an index made anew")
+    @Test("A rolled-back write leaves the digest unchanged, and the index matches a rebuilt one")
     func rollBack() throws {
         let fixture = try Fixture()
         fixture.registry.startReplicating()

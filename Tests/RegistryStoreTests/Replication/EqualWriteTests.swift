@@ -23,7 +23,7 @@ struct EqualWriteTests {
     private static let lease = LeaseRequest.own(milliseconds: 30_000)
 
     @Test(
-        "an equal write beats an earlier delete or change on another node",
+        "An equal write beats an earlier delete or change on another node",
         arguments: [LeaseRequest.permanent, .own(milliseconds: 30_000)], [0, 3])
     func laterEqualWriteWins(lease: LeaseRequest, repeats: Int) throws {
         for isDelete in [false, true] { try checkEqualWrite(lease: lease, repeats: repeats, isDelete: isDelete) }
@@ -50,7 +50,7 @@ struct EqualWriteTests {
         #expect(pair.a.entry(id: "i")?.instance?.status == "UP")
     }
 
-    @Test("a delete or an expiry beats the equal writes before it", arguments: [false, true])
+    @Test("A delete or an expiry beats the equal writes before it", arguments: [false, true])
     func laterRemovalWins(isExpiry: Bool) throws {
         let pair = try SyncPair()
         pair.b.registry.startForwarding()
@@ -72,7 +72,7 @@ struct EqualWriteTests {
         #expect(pair.b.registry.counts().repeatedWrites == 0)
     }
 
-    @Test("peers adopt an equal write without a revision or an event")
+    @Test("Peers adopt an equal write without a revision or an event")
     func silentOnPeers() throws {
         let pair = try SyncPair()
         let key = pair.a.key("k")
@@ -90,7 +90,7 @@ struct EqualWriteTests {
         #expect(pair.b.registry.revision == revision && observer.batches.count == 1)
     }
 
-    @Test("periodic re-registration of a leased instance makes one operation per node at most")
+    @Test("Periodic re-registration of a leased instance makes at most one operation per node")
     func periodicWritesAreLocal() throws {
         let pair = try SyncPair()
         for node in [pair.a, pair.b] { node.registry.startForwarding() }
@@ -103,7 +103,7 @@ struct EqualWriteTests {
         #expect(context.completeHead(origin: 0xa1) == 1 && context.completeHead(origin: 0xb2) == 1)
     }
 
-    @Test("a source that lists the same instance again makes no operation")
+    @Test("A source that lists the same instance again makes no operation")
     func sourcesAreSilent() throws {
         let pair = try SyncPair()
         let instance = InstanceAttributes(
@@ -117,7 +117,7 @@ struct EqualWriteTests {
         #expect(pair.a.registry.context().completeHead(origin: 0xa1) == 1)
     }
 
-    @Test("writes of two nodes within one millisecond are ordered by their microseconds")
+    @Test("Writes of two nodes within one millisecond are ordered by their microseconds")
     func sameMillisecond() {
         var (first, second) = (HybridClock(origin: 2), HybridClock(origin: 1))
         let delete = first.next(.delete, over: nil, now: Moment(monotonic: 0, unix: 1000, microseconds: 100))

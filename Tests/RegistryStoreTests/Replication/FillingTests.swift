@@ -3,20 +3,19 @@ import Testing
 
 @testable import RegistryStore
 
-/// A store that never had anything is filled by a session at once, and is then as if each operation had been merged.
+/// Bulk-loading a blank store from a sync session must be equivalent to merging each operation.
 struct FillingTests {
     /// What happens between the first page and the last.
     enum Meanwhile: CaseIterable, Sendable {
         case nothing
-        /// Writes at the giver, some of them to keys that were sent already.
+        /// The sender makes writes, some of them to keys that were already sent.
         case writes
-        /// The taker has something of its own when the session ends.
+        /// The receiver makes a write of its own before the session ends.
         case ownWrite
         case breaksOff
     }
 
-    /// Anything that a node can have: tenants, ids that others name as well, leases of one key and of many, removals,
-    /// values that are no service.
+    /// Makes a random change, covering tenants, contested IDs, both kinds of lease, removals and opaque values.
     private static func change(_ node: Fixture, _ random: inout SeededRandom) throws {
         let namespace = random.oneIn(4) ? Namespace("blue") : .default
         let (place, id) = (random.below(20), "i\(random.below(12))")
@@ -41,7 +40,7 @@ struct FillingTests {
         node.clock.advance(milliseconds: Int64(random.below(3)))
     }
 
-    /// Writes an instance whose id another key may have, too.
+    /// Writes an instance whose ID another key may also claim.
     private static func put(
         _ node: Fixture, _ key: [UInt8], naming id: String, namespace: Namespace = .default
     ) throws {
@@ -64,7 +63,7 @@ struct FillingTests {
         }
     }
 
-    @Test("a store filled at once is as one that merged each operation", arguments: Meanwhile.allCases, 0..<40)
+    @Test("A bulk-loaded store equals one that merged each operation", arguments: Meanwhile.allCases, 0..<40)
     func equal(meanwhile: Meanwhile, round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let pair = try SyncPair()
@@ -103,7 +102,7 @@ struct FillingTests {
         guard states[0] == .complete, meanwhile != .ownWrite else { return }
         #expect(pair.b.registry.digest() == merging.registry.digest())
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .covered)
-        // It goes on as any other.
+        // The loaded store must then replicate normally.
         for _ in 0..<20 { try Self.change(random.oneIn(2) ? pair.a : pair.b, &random) }
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         try SyncPair.sync(pair.b.registry, to: pair.a.registry)
@@ -113,13 +112,13 @@ struct FillingTests {
         #expect(pair.b.inconsistency == nil)
     }
 
-    @Test("A store is not filled with more than it has room for", arguments: [20, 30])
+    @Test("A bulk load respects the entry limit", arguments: [20, 30])
     func limit(count: Int) throws {
         var limits = RegistryLimits()
         limits.maxEntries = 12
         let (giver, taker) = (try SyncPair().a, try Fixture(limits: limits, node: "b", origin: 0xb2))
         taker.registry.startReplicating()
-        // Half of them share an id with another one.
+        // Half of the entries claim the same ID.
         for number in 0..<count {
             try Self.put(giver, giver.key("s/k\(number)"), naming: "i\(number < count / 2 ? 0 : number)")
         }

@@ -3,9 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Who counts a lease, as far as the store decides it.
+/// Lease ownership, as far as the store decides it.
 struct HomeTests {
-    /// A registration at `a` that `b` has heard of; heartbeats at `b` are passed on.
+    /// Returns two nodes, where `a` owns a registration that has been synced to `b`, and `b` forwards heartbeats.
     private static func pair(forwards: Bool = true, heartbeatsMax: Int = 10) throws -> (SyncPair, LeaseID) {
         let pair = try SyncPair()
         if forwards { pair.b.registry.startForwarding(heartbeatsMax: heartbeatsMax) }
@@ -14,7 +14,7 @@ struct HomeTests {
         return (pair, try #require(pair.a.entry(id: "i")?.lease))
     }
 
-    @Test("heartbeats of every door wait to be passed on, one for each lease, and publish nothing")
+    @Test("Heartbeats from every API are queued for forwarding, one per lease, and publish nothing")
     func forwarding() throws {
         let (pair, lease) = try Self.pair()
         let revision = pair.b.registry.revision
@@ -29,7 +29,7 @@ struct HomeTests {
         #expect(pair.b.registry.takeHeartbeats().isEmpty)
     }
 
-    @Test("a put that repeats what is there is a heartbeat; one that changes anything makes the node the home")
+    @Test("An equal put is forwarded as a heartbeat, and a changing put takes ownership of the lease")
     func repeatedPut() throws {
         let (pair, lease) = try Self.pair()
         // Only the first repeat gets a new version.
@@ -45,7 +45,7 @@ struct HomeTests {
         #expect(pair.b.inconsistency == nil)
     }
 
-    @Test("a granted lease that another node counts is forgotten with its last key", arguments: [true, false])
+    @Test("Another node's granted lease is released with its last key", arguments: [true, false])
     func foreignGranted(isExpiry: Bool) throws {
         let pair = try SyncPair()
         pair.b.registry.startForwarding()
@@ -70,7 +70,7 @@ struct HomeTests {
         #expect(pair.b.inconsistency == nil)
     }
 
-    @Test("without room for a heartbeat the node becomes the home")
+    @Test("A node takes ownership of a lease when its heartbeat queue is full")
     func noRoom() throws {
         let (pair, lease) = try Self.pair(heartbeatsMax: 0)
         try pair.b.registry.renew(namespace: .default, id: "i")
@@ -78,7 +78,7 @@ struct HomeTests {
     }
 
     @Test(
-        "a granted lease is known elsewhere as long as it has keys there, however they go",
+        "Peers know a granted lease only while they have one of its keys, however the keys are removed",
         arguments: ["revoked", "deleted at home", "deleted elsewhere", "run out", "moved to another lease"])
     func grantedElsewhere(how: String) throws {
         let pair = try SyncPair()
@@ -88,7 +88,7 @@ struct HomeTests {
         for key in keys { try a.put(key, "1", lease: .shared(lease)) }
         try SyncPair.sync(a.registry, to: b.registry)
         #expect(b.registry.lease(lease)?.home == "a")
-        // Some keys left: it is still there.
+        // The lease remains while some keys are left.
         try a.delete(keys[0])
         try SyncPair.sync(a.registry, to: b.registry)
         #expect(b.registry.keys(of: lease).count == 2)
@@ -105,13 +105,13 @@ struct HomeTests {
         #expect(b.registry.lease(lease) == nil)
         #expect(b.registry.leases(includingOwn: true).isEmpty && b.registry.counts().leases == 0)
         #expect(throws: RegistryError.unknownLease(lease)) { try b.registry.keepAlive(lease) }
-        // Its id is free, and its home has it as long as it runs.
+        // The ID is now free on `b`, and the owner has the lease until it ends.
         #expect(try b.registry.grantLease(id: lease, milliseconds: 5000).home == "b")
         #expect((a.registry.lease(lease) != nil) == !["revoked", "run out"].contains(how))
         #expect(a.inconsistency == nil && b.inconsistency == nil)
     }
 
-    @Test("a granted lease whose last key goes and comes with one batch stays")
+    @Test("A granted lease survives losing its last key and gaining another in one batch")
     func goneAndBack() throws {
         let pair = try SyncPair()
         let lease = try pair.a.registry.grantLease(id: LeaseID(77), milliseconds: 10_000).id
@@ -127,7 +127,7 @@ struct HomeTests {
         #expect(pair.b.inconsistency == nil)
     }
 
-    @Test("a refused batch passes no heartbeat on")
+    @Test("A rejected batch forwards no heartbeat")
     func rolledBack() throws {
         let (pair, _) = try Self.pair()
         let key = pair.b.layout.primaryKey(service: "s", id: "i")
@@ -139,7 +139,7 @@ struct HomeTests {
         #expect(pair.b.registry.takeHeartbeats().isEmpty)
     }
 
-    @Test("a heartbeat from elsewhere counts from when it came there, never shortens, and not when it is too old")
+    @Test("A forwarded heartbeat counts from its receipt, never shortens a lease, and is rejected if too old")
     func forwarded() throws {
         let (pair, lease) = try Self.pair()
         let registry = pair.a.registry
@@ -157,7 +157,7 @@ struct HomeTests {
         #expect(pair.b.registry.renewForwarded([(id: lease, age: 0)], sentUnix: unix()) == [lease])
     }
 
-    @Test("a steward ends what its home still counts, bound to the version; not what was taken over meanwhile")
+    @Test("A successor expires the failed owner's leases by version, but not those that changed owner")
     func steward() throws {
         let (pair, lease) = try Self.pair()
         #expect(pair.b.registry.homes() == ["a"])
@@ -169,7 +169,7 @@ struct HomeTests {
         let change = try #require(pair.b.registry.expire([lease], countedBy: "a").changes.first)
         #expect(change.kind == .expiry)
         #expect(change.version.hlc == version.hlc)
-        // The home counts it and it runs there: the expiry is answered by a write.
+        // The lease is still running at its owner, which overrides the expiry with a write.
         try SyncPair.sync(pair.b.registry, to: pair.a.registry)
         #expect(pair.a.entry(id: "i") != nil)
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
@@ -180,7 +180,7 @@ struct HomeTests {
         #expect(throws: RegistryError.unknownLease(LeaseID(9))) { try pair.b.registry.adopt(LeaseID(9)) }
     }
 
-    @Test("leases that have run out are given again each second until somebody ends or renews them")
+    @Test("Overdue leases are returned again every second until they are expired or renewed")
     func due() throws {
         let fixture = try Fixture()
         for index in 0..<3 { try fixture.register("s", "i\(index)", lease: .own(milliseconds: 1000)) }
@@ -197,7 +197,7 @@ struct HomeTests {
         #expect(fixture.inconsistency == nil)
     }
 
-    @Test("after a pause longer than half the shortest lease every lease runs its whole length again")
+    @Test("A pause longer than half the shortest lease restarts every lease with its full duration")
     func pause() throws {
         let fixture = try Fixture()
         try fixture.register("s", "short", lease: .own(milliseconds: 4000))
@@ -214,7 +214,7 @@ struct HomeTests {
         #expect(fixture.entry(id: "suspended") != nil)
     }
 
-    @Test("a granted lease has the home that the greatest of its writes names, whatever the order")
+    @Test("The write with the greatest version sets a granted lease's owner, in any order")
     func sharedHome() throws {
         let operations = [("k1", 5, "n1"), ("k2", 9, "n2"), ("k3", 7, "n3")].map { name, hlc, home in
             var operation = MergeTests.operation(
@@ -231,7 +231,7 @@ struct HomeTests {
         }
     }
 
-    @Test("numbers of homes are given again when no lease has them any more, and names are told apart by bytes")
+    @Test("Owner numbers are reused once no lease has them, and names are compared by bytes")
     func homeNumbers() {
         var names = HomeNames(node: "here", capacity: 4)
         #expect(names.number(of: "here") == 0)
@@ -241,7 +241,7 @@ struct HomeTests {
         #expect(names.add("d", inUse: [true, true, false, true]) == 2)
         #expect(names.number(of: "e\u{301}") == nil)
         #expect(names.number(of: "d") == 2)
-        // No number is free: the last is shared, and nobody loses his.
+        // No number is free, so the new name shares the last one and no name loses its number.
         #expect(names.add("f", inUse: [false, true, true, true]) == 3)
         #expect(names.number(of: "f") == nil)
         #expect(names.number(of: "c") == 3)

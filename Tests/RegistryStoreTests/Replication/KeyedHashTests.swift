@@ -2,13 +2,13 @@ import Testing
 
 @testable import RegistryStore
 
-/// SipHash-2-4 with its authors' key and input (00…0f; 00, 01, 02 and so on), whole words of it. The values are
-/// OpenSSL's.
+/// SipHash-2-4 with the reference key (00…0f) and input (00, 01, 02, …) in whole words. The expected values are from
+/// OpenSSL.
 struct KeyedHashTests {
     static let key = KeyedHash.Key(low: 0x0706_0504_0302_0100, high: 0x0f0e_0d0c_0b0a_0908)
 
     @Test(
-        "equal those of the reference",
+        "Hashes match the reference vectors",
         arguments: [
             (0, 0x726f_db47_dd0e_0e31), (8, 0x93f5_f579_9a93_2462), (16, 0x3f2a_cc7f_57c2_9bdb),
             (24, 0xb8ad_50c6_f649_af94), (56, 0xb78d_bfaf_3a8d_83bd),
@@ -21,7 +21,7 @@ struct KeyedHashTests {
         #expect(hash.value() == expected)
     }
 
-    @Test("texts are told apart wherever one ends and the next begins")
+    @Test("The boundary between two strings affects the hash")
     func boundaries() {
         var hashes: Set<UInt64> = []
         let pairs = [

@@ -3,13 +3,13 @@ import Testing
 
 @testable import RegistryStore
 
-/// Leases that are over and that somebody decided to keep.
+/// Expired leases that are preserved instead of removed.
 struct PreservedLeaseTests {
     private static func preserved(_ fixture: Fixture, _ id: String) -> Bool {
         fixture.entry(id: id).map { fixture.registry.deadlines.isPreserved($0.deadlineSlot) } ?? false
     }
 
-    /// Some instances whose leases are over; the second is not preserved.
+    /// Returns a store with three expired leases, of which the first and third are preserved.
     private static func fixture() throws -> (Fixture, [LeaseID]) {
         let fixture = try Fixture()
         for index in 0..<3 { try fixture.register("s", "i\(index)", lease: .own(milliseconds: 1000)) }
@@ -19,7 +19,7 @@ struct PreservedLeaseTests {
         return (fixture, due)
     }
 
-    @Test("what is preserved is known by its slot, has nothing left, and comes up each second as such")
+    @Test("A preserved lease is marked in its slot, has no time left, and is reported again every second")
     func marks() throws {
         let (fixture, due) = try Self.fixture()
         let registry = fixture.registry
@@ -39,7 +39,7 @@ struct PreservedLeaseTests {
         #expect(fixture.inconsistency == nil)
     }
 
-    @Test("a lease that runs is not preserved, nor one that another node counts")
+    @Test("A running lease cannot be preserved, nor can one on behalf of the wrong owner")
     func running() throws {
         let fixture = try Fixture()
         try fixture.register("s", "i", lease: .own(milliseconds: 1000))
@@ -55,7 +55,7 @@ struct PreservedLeaseTests {
         case heartbeat, equalPut, otherPut, permanentPut, forwarded, pause, expiry, delete
     }
 
-    @Test("every way to renew or end a lease takes the mark off it", arguments: Way.allCases)
+    @Test("Every way of renewing or ending a lease clears the preserved mark", arguments: Way.allCases)
     func ends(way: Way) throws {
         let (fixture, due) = try Self.fixture()
         let registry = fixture.registry
@@ -74,13 +74,13 @@ struct PreservedLeaseTests {
         #expect(registry.deadlines.preservedCount == (way == .pause ? 0 : 1))
         #expect(registry.ownLeases().preserved == (way == .pause ? 0 : 1))
         #expect(registry.ownLeases().counted == ([.expiry, .delete, .permanentPut].contains(way) ? 2 : 3))
-        // A slot that is used again begins without.
+        // A reused slot starts without the mark.
         try fixture.register("s", "new", lease: .own(milliseconds: 1000))
         #expect(!Self.preserved(fixture, "new"))
         #expect(fixture.inconsistency == nil)
     }
 
-    @Test("a batch that is taken back leaves the mark, and the lease comes up again")
+    @Test("A rolled-back batch leaves the lease preserved and due again")
     func rollBack() throws {
         let (fixture, due) = try Self.fixture()
         #expect(throws: RegistryError.self) {
@@ -96,7 +96,7 @@ struct PreservedLeaseTests {
         #expect(fixture.inconsistency == nil)
     }
 
-    @Test("a steward's mark goes when the home counts again, writes, or another node becomes the home")
+    @Test("A successor's preserved mark is cleared when the owner returns, writes, or is replaced")
     func steward() throws {
         let pair = try SyncPair()
         for id in ["x", "y", "z"] { try pair.a.register("s", id, lease: .own(milliseconds: 10_001)) }
@@ -106,7 +106,7 @@ struct PreservedLeaseTests {
         func answered(_ id: String) -> Int64? {
             pair.b.entry(id: id).map { registry.deadlines.answerMilliseconds($0.deadlineSlot, now: pair.clock.now) }
         }
-        // A length that is odd must not look like a mark.
+        // An odd duration must not be mistaken for the preserved mark.
         #expect(registry.deadlines.preservedCount == 0 && !Self.preserved(pair.b, "x"))
         registry.preserve(leases, countedBy: "a")
         #expect(registry.deadlines.preservedCount == 3)

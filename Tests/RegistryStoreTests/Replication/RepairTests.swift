@@ -3,10 +3,9 @@ import Testing
 
 @testable import RegistryStore
 
-/// Two nodes that know of the same operations and show different entries, as they never should, and what brings them
-/// together again.
+/// Repair of diverged nodes, which have applied the same operations but hold different entries.
 struct RepairTests {
-    /// Makes a node claim to know what another knows, without any of it.
+    /// Copies one node's causal context to another without sending the operations.
     private static func claim(_ from: Registry, at to: Registry) throws {
         var page = SyncPage(number: 0)
         page.opening = .delta
@@ -18,7 +17,7 @@ struct RepairTests {
         #expect(try to.receive(page, in: &session).isComplete)
     }
 
-    /// Makes a node lose entries without a trace.
+    /// Removes entries from a node without leaving tombstones.
     private static func lose(_ registry: Registry, where isLost: (Entry) -> Bool) throws {
         var page = SyncPage(number: 0)
         let context = registry.context().sorted.map {
@@ -50,7 +49,7 @@ struct RepairTests {
     }
 
     @Test(
-        "one repair, and what it wrote anew, brings together what had diverged",
+        "One repair followed by ordinary syncs makes diverged nodes converge",
         arguments: 0..<200 * SeededRandom.effort)
     func random(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
@@ -66,7 +65,7 @@ struct RepairTests {
             case 5: try SyncPair.sync(node.registry, to: other.registry)
             case 6: try Self.claim(node.registry, at: other.registry)
             case 7:
-                // Some operations, and the claim to know all.
+                // Deliver only some operations, but mark all of them as applied.
                 let pages = SyncPair.pages(node.registry, to: other.registry)
                 other.registry.merge(pages.flatMap(\.operations).filter { _ in random.oneIn(2) })
                 try Self.claim(node.registry, at: other.registry)
@@ -74,9 +73,9 @@ struct RepairTests {
             default: pair.clock.advance(milliseconds: Int64(random.below(5)))
             }
         }
-        // Both know of everything.
+        // Make both contexts cover every operation.
         for (place, node) in nodes.enumerated() { try Self.claim(node.registry, at: nodes[1 - place].registry) }
-        // What nobody heard of is none of a repair's business.
+        // A repair must leave alone operations that the other node has not seen.
         if random.oneIn(2) { try pair.b.put(pair.b.key("unheard"), "b") }
         if random.oneIn(2) { try pair.a.put(pair.a.key("news"), "a") }
         let heard = pair.a.registry.context()
@@ -88,17 +87,17 @@ struct RepairTests {
             let isHeard = heard.contains(origin: entry.version.origin, sequence: entry.version.sequence)
             let isShown = shown[key]?.version == entry.version
             #expect(isShown || !isHeard, "seed \(round): \(text(key))")
-            // No key goes back to something older.
+            // No key may revert to an older version.
             if let old = before[key] { #expect(entry.version >= old, "seed \(round): \(text(key))") }
         }
         for (key, entry) in shown where after[key] == nil {
-            // Removed here, and said so again.
+            // The key was deleted here, so its tombstone must have a new version.
             let last = try #require(pair.b.registry.operation(namespace: .default, key: key))
             #expect(last.value == nil && last.version > entry.version, "seed \(round): \(text(key))")
             #expect(!heard.contains(origin: last.version.origin, sequence: last.version.sequence))
         }
         #expect(pair.b.inconsistency == nil, "seed \(round)")
-        // An ordinary session tells the sender what it had lost.
+        // An ordinary session restores what the sender had lost.
         try SyncPair.sync(pair.b.registry, to: pair.a.registry)
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         #expect(pair.a.registry.summary() == pair.b.registry.summary(), "seed \(round)")
@@ -106,7 +105,7 @@ struct RepairTests {
         #expect(pair.a.inconsistency == nil, "seed \(round)")
     }
 
-    @Test("what the receiver lost of its own comes back; what nobody has made does not")
+    @Test("A repair restores the receiver's own lost writes, but not operations that it never made")
     func own() throws {
         let pair = try SyncPair()
         try pair.b.put(pair.b.key("mine"), "v")
@@ -126,7 +125,7 @@ struct RepairTests {
         #expect(pair.b.inconsistency == nil)
     }
 
-    @Test("a removal that the sender lost is said again, and kept")
+    @Test("A delete that the sender lost gets a new version and is persisted")
     func removal() throws {
         let pair = try SyncPair()
         try pair.a.put(pair.a.key("x"), "v")
@@ -146,7 +145,7 @@ struct RepairTests {
         #expect(pair.a.registry.summary() == pair.b.registry.summary())
     }
 
-    @Test("a lease that runs here is not dropped by a repair")
+    @Test("A repair does not remove an entry whose lease is running here")
     func lease() throws {
         let pair = try SyncPair()
         try pair.b.register("s", "i", lease: .own(milliseconds: 9000))
@@ -159,7 +158,7 @@ struct RepairTests {
         #expect(pair.a.registry.summary() == pair.b.registry.summary())
     }
 
-    @Test("nobody is repaired by who has not heard of removals that are forgotten here")
+    @Test("A repair is void if the sender has missed deletes whose tombstones the receiver has discarded")
     func forgotten() throws {
         var limits = RegistryLimits()
         limits.permanentTombstoneMilliseconds = 1000
@@ -173,13 +172,13 @@ struct RepairTests {
         let before = pair.b.registry.context()
         #expect(try Self.repair(pair.b.registry, from: pair.a.registry).state == .void)
         #expect(pair.b.keys().isEmpty && pair.b.registry.context() == before)
-        // Once it has heard, it may.
+        // After the sender has caught up, the repair succeeds.
         try SyncPair.sync(pair.b.registry, to: pair.a.registry)
         #expect(try Self.repair(pair.b.registry, from: pair.a.registry).isComplete)
         #expect(pair.b.keys().isEmpty && pair.a.keys().isEmpty)
     }
 
-    @Test("a repair is taken by who asked for it, page by page")
+    @Test("Repair pages are accepted only if requested, and only in order")
     func order() throws {
         let pair = try SyncPair()
         for index in 0..<9 { try pair.a.put(pair.a.key("k\(index)"), "v") }
@@ -192,7 +191,7 @@ struct RepairTests {
         #expect(throws: SyncError.pageTooFarAhead) { try pair.b.registry.receive(pages[1], in: &session) }
         for page in pages { try pair.b.registry.receive(page, in: &session) }
         #expect(pair.b.registry.summary() == pair.a.registry.summary())
-        // Who does not know repairs sends an ordinary session, which does what it does.
+        // An older node without repair support sends an ordinary session, which completes normally.
         var other = pair.b.registry.beginSession(isRepair: true)
         var last: SyncProgress?
         for page in SyncPair.pages(pair.a.registry, to: pair.b.registry) {
@@ -201,7 +200,7 @@ struct RepairTests {
         #expect(last?.isComplete == true && !other.isRepairing)
     }
 
-    @Test("a session of entries that the own context does not know of ends all the same")
+    @Test("A session terminates even if the sender has entries that are missing from its own context")
     func endless() throws {
         var limits = RegistryLimits()
         limits.maxOrigins = 1

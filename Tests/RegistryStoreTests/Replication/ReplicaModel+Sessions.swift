@@ -6,7 +6,7 @@ import Synchronization
 extension ReplicaModel {
     // MARK: Sessions
 
-    /// Opens sessions now and then, moves the open ones on by a page, and lets some break off.
+    /// Randomly opens sessions, advances the open ones by a page, and aborts some.
     func advanceSessions() throws {
         if nodes.count > 1, random.below(100) < 30 {
             let from = random.below(nodes.count)
@@ -44,7 +44,7 @@ extension ReplicaModel {
             isQuick: isQuick, source: source, receiver: receiver)
     }
 
-    /// Sends a page, or all of them when the session is quick. True at the end.
+    /// Sends one page, or all of them if the session is quick. Returns true when the session has ended.
     func advance(_ session: inout Session) throws -> Bool {
         while var page = nodes[session.from].registry.nextPage(of: &session.source, operationsMax: session.pageSize) {
             if fault == .noCatchUp, session.source.covered != session.source.peer { page.operations = [] }
@@ -74,7 +74,7 @@ extension ReplicaModel {
             sessionsCompleted += 1
             if session.receiver.resetContext != nil {
                 resets += 1
-                // What the sender dropped it knew the successor of.
+                // The sender knew the version that superseded each entry that the reset removed.
                 for (key, version) in nodes[session.from].known.sorted(by: { $0.key < $1.key }) {
                     nodes[index].known[key] = max(version, nodes[index].known[key] ?? version)
                 }
@@ -82,15 +82,15 @@ extension ReplicaModel {
         }
         try check(progress.receipt, of: page.operations, before: before, runs: runs, at: index)
         if progress.isComplete, sessionsCompleted.isMultiple(of: 16) { try checkContexts() }
-        // A void session ends too: the next one begins anew.
+        // A void session also ends, and a later one starts from scratch.
         return progress.state != .open
     }
 
     // MARK: Checks
 
-    /// An operation is in a context only if it, or what replaced it, was applied there (I8).
+    /// Checks that an operation is in a node's context only if that node applied it or a later one (I8).
     func checkContexts() throws {
-        // These two are to be found by the harm that they do, not by the books.
+        // These two faults must be detected by their visible effects, not by this bookkeeping.
         if fault == .noFloor || fault == .holesIgnored { return }
         for node in nodes {
             let context = node.registry.context()
@@ -107,7 +107,7 @@ extension ReplicaModel {
         }
     }
 
-    /// Quiet: everybody tells everybody.
+    /// Heals the network and syncs every pair of nodes.
     func settle() throws {
         sessions = []
         wire = []
@@ -122,7 +122,7 @@ extension ReplicaModel {
         }
     }
 
-    /// What a node shows, key by key, leases and their homes included.
+    /// Returns a node's entries as operations, including their leases and lease owners.
     private func visible(_ node: Node) -> [RemoteOperation] {
         node.registry.range(namespace: .default, lower: [], upper: nil).entries.compactMap {
             node.registry.operation(namespace: .default, key: $0.key)
@@ -145,7 +145,7 @@ extension ReplicaModel {
         let contexts = nodes.map { $0.registry.context() }
         for key in 0..<keyCount {
             guard let best = history.filter({ $0.key == key }).map(\.version).max() else { continue }
-            // A crash can take an operation out of the world before anybody has it.
+            // A crash can lose an operation before any peer has received it.
             guard contexts.allSatisfy({ $0.contains(origin: best.origin, sequence: best.sequence) }) else { continue }
             let shown = reference.first { number(ofKey: $0.key) == key }
             if best.kind == .write, shown?.version != best { throw ModelFailure("key \(key) has an old value") }

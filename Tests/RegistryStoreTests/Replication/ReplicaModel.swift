@@ -4,27 +4,27 @@ import Synchronization
 
 @testable import RegistryStore
 
-/// A rule that the model breaks on purpose, to show that its checks would see it.
+/// A replication rule that the model breaks on purpose, to show that its checks detect the violation.
 enum ModelFault: String, CaseIterable, Sendable {
-    /// Delta sessions although removals were forgotten.
+    /// Sends delta sessions even though needed tombstones were discarded.
     case noFloor
-    /// An expiry has the present time instead of that of the write it ends.
+    /// An expiry uses the current time instead of the timestamp of the expired write.
     case expiryNow
-    /// Packets claim ranges: operations that were left out count as seen.
+    /// Packets claim whole ranges, so skipped operations count as applied.
     case claimEarly
-    /// A restarted process keeps its origin and counts from 1 again.
+    /// A restarted process reuses its origin and restarts its sequence at 1.
     case reuseSequence
-    /// A write takes the clock only, not what it writes over.
+    /// A write uses only the clock and ignores the version that it overwrites.
     case noCausalBump
-    /// Operations far ahead of the own clock are refused.
+    /// Operations far ahead of the local clock are dropped.
     case dropFuture
-    /// A node gives up a lease that runs there when others expire it.
+    /// A node drops a lease that is still running there when another node expires it.
     case noReassert
     /// The sender's context is joined with the first page of a session.
     case joinEarly
-    /// A session does not bring what was written since it began, and claims it all the same.
+    /// A session omits writes made after it began, but still includes them in its final context.
     case noCatchUp
-    /// Removals count as known up to the greatest operation of an origin, whatever is missing below it.
+    /// A peer is assumed to know all removals up to an origin's head, ignoring its gaps.
     case holesIgnored
 
     var inCore: HybridClock.PlantedFault? {
@@ -37,14 +37,16 @@ enum ModelFault: String, CaseIterable, Sendable {
     }
 }
 
-/// What a run of the model found wrong.
+/// An invariant violation found by a run of the model.
 struct ModelFailure: Error, CustomStringConvertible {
     let description: String
     init(_ description: String) { self.description = description }
 }
 
-/// Real registries under random writes, loss, delay, splits, crashes, wrong clocks and forgetting; a tick is a second.
-/// Ported from the design's executable model, with sessions that take several ticks and break off in between.
+/// Simulates real registries under random writes, packet loss, delays, partitions, crashes, clock skew and tombstone
+/// expiry. One tick is one second.
+///
+/// Ported from the design's executable model, with sessions that take several ticks and can be aborted.
 final class ReplicaModel {
     struct Node {
         let number: Int
@@ -52,11 +54,11 @@ final class ReplicaModel {
         let clock = VirtualClock()
         var boots = 0
         var registry: Registry
-        /// Keys whose clients renew them here.
+        /// The keys whose clients send heartbeats to this node.
         var renewed: Set<Int> = []
-        /// Per key the greatest delete that was applied here.
+        /// For each key, the greatest delete that this node has applied.
         var deletes: [Int: Version] = [:]
-        /// Per key the greatest version that was here.
+        /// For each key, the greatest version that this node has seen.
         var known: [Int: Version] = [:]
     }
 
@@ -91,7 +93,7 @@ final class ReplicaModel {
     static let length = 900
 
     let fault: ModelFault?
-    /// Lets splits outlast the time of tombstones, which the design does not promise to survive.
+    /// Lets partitions outlast the tombstone retention time, which the design does not promise to survive.
     let hasLongSplits: Bool
     let layout: KeyLayout
     let limits: RegistryLimits
@@ -103,18 +105,18 @@ final class ReplicaModel {
     var lossPercent = 0
     var wire: [Packet] = []
     var sessions: [Session] = []
-    /// Every operation there ever was, with its key.
+    /// Every operation made during the run, with its key.
     var history: [(key: Int, version: Version)] = []
-    /// What each expiry ended.
+    /// The version that each expiry removed, keyed by the expiry's dot.
     var expired: [Dot: Version] = [:]
     var now = 0
     var sessionsCompleted = 0
-    /// Packets' operations that were merged with others at once, as a busy node does.
+    /// The number of times that a busy node merged several packets as one batch.
     var batchesMerged = 0
-    /// By node, the tick until which packets wait for it.
+    /// For each node, the tick until which its incoming packets are delayed.
     var busyUntil: [Int] = []
     var resets = 0
-    /// An operation arrived after the time of tombstones: nothing is promised then.
+    /// Whether an operation arrived after the tombstone retention time, in which case no guarantee applies.
     var hasLateArrival = false
 
     init(seed: UInt64, fault: ModelFault? = nil, hasLongSplits: Bool = false) throws {
@@ -169,7 +171,7 @@ final class ReplicaModel {
 
     // MARK: One run
 
-    /// Runs to the end and checks; throws what is wrong.
+    /// Runs the simulation and its checks. Throws on the first violation.
     func run() throws {
         for tick in 1..<Self.length {
             now = tick
@@ -200,7 +202,8 @@ final class ReplicaModel {
         if now % 4 == 0 { renew(index) }
         if let receipt = nodes[index].registry.expireDue() { try after(receipt.changes, at: index) }
         guard !isQuietSoon else { return }
-        // Where splits are long, a key is left alone for long, so that what was forgotten can matter.
+        // With long partitions, write rarely, so that keys stay untouched long enough for discarded tombstones to
+        // matter.
         if random.below(1000) < (hasLongSplits ? 6 : 40) { try write(index) }
         if random.below(2000) < 3 { boot(&nodes[index]) }
     }
@@ -213,7 +216,7 @@ final class ReplicaModel {
                 nodes[index].renewed.remove(key)
                 continue
             }
-            // It exists: it was just read, and one thread does all this.
+            // This cannot fail: the lease was just read, and the model is single-threaded.
             _ = try? nodes[index].registry.keepAlive(lease)
         }
     }
@@ -240,22 +243,22 @@ final class ReplicaModel {
             nodes[index].renewed.remove(key)
             try after(registry.apply([.delete(namespace: .default, key: self.key(key))]).changes, at: index)
         } else if let lease = entry.lease, let home = registry.lease(lease)?.home {
-            // A lease counted here runs out when nobody renews it any more; others are expired as a steward does.
+            // Stop renewing a local lease so that it expires. Expire another node's lease as its successor would.
             nodes[index].renewed.remove(key)
             try after(registry.expire([lease], countedBy: home).changes, at: index)
         }
     }
 
-    // MARK: What a change entails
+    // MARK: Effects of a change
 
-    /// Notes what a node did or took over; what it did itself goes to the others.
+    /// Records a node's changes, and gossips those that it made itself.
     func after(_ changes: [Change], at index: Int) throws {
         for change in changes {
             let key = number(ofKey: change.key)
             try note(change, key, at: index)
             guard change.version.origin == nodes[index].registry.origin else { continue }
             if change.kind == .expiry { nodes[index].renewed.remove(key) }
-            // The entry that a reset dropped has no operation of its own.
+            // An entry that a reset removed has no operation of its own.
             guard change.current != nil || change.kind != .write else { continue }
             if history.contains(where: { $0.version.dot == change.version.dot }), fault != .reuseSequence { continue }
             history.append((key, change.version))
@@ -278,7 +281,7 @@ final class ReplicaModel {
         wire.append(Packet(due: now + 1 + random.below(20), from: from, to: to, content: content))
     }
 
-    /// Keeps the books of a key, and looks for what must never happen.
+    /// Updates the bookkeeping for a key, and throws if a deleted key was resurrected.
     private func note(_ change: Change, _ key: Int, at index: Int) throws {
         let operation = nodes[index].registry.operation(namespace: .default, key: change.key)
         guard let version = operation?.version else { return }
@@ -295,14 +298,14 @@ final class ReplicaModel {
         if home != nodes[index].registry.node { nodes[index].renewed.remove(key) }
     }
 
-    /// Whether a write is older than tombstones are kept.
+    /// Returns whether a write is older than the tombstone retention time.
     private func isLate(_ change: Change) -> Bool {
         let words = change.current?.instance?.endpoint.split(separator: " ") ?? []
         guard words.count == 2, let written = Int(words[1]) else { return false }
         return now - written > Self.tombstoneTicks
     }
 
-    /// Merges at a node and checks the rules of expiries.
+    /// Merges operations at a node and checks the expiry rules.
     func merge(_ operations: [RemoteOperation], at index: Int) throws {
         var operations = operations
         if fault == .dropFuture { operations.removeAll { isFuture($0, at: index) } }
@@ -325,7 +328,7 @@ final class ReplicaModel {
     ) throws {
         if receipt.refused > 0 { throw ModelFailure("tick \(now): node \(index) refused operations") }
         for (operation, (entry, runs)) in zip(operations, zip(before, runs)) where operation.version.kind == .expiry {
-            // Of several words on a key in one batch it is not known which did what.
+            // If a batch has several operations on one key, their effects cannot be told apart.
             guard operations.count(where: { $0.key == operation.key }) == 1 else { continue }
             let key = number(ofKey: operation.key)
             let isGone = self.entry(index, key) == nil
@@ -335,12 +338,13 @@ final class ReplicaModel {
             {
                 throw ModelFailure("tick \(now): an expiry of key \(key) removed a later write at node \(index)")
             }
-            // The expiry of a later write ends what that one replaced, whatever runs here.
+            // Only the expiry of the same write must be overridden. The expiry of a later write removes the entry even
+            // if its lease is running here.
             if runs, isGone, !hasDelete, let entry, operation.version.isOfSameWrite(as: entry.version) {
                 throw ModelFailure("tick \(now): the lease of key \(key) ran at node \(index) and was given up")
             }
         }
-        // A removal of what is not here changes nothing that shows, but it is known from now on.
+        // Removing a missing key causes no visible change, but the node knows that version from now on.
         for operation in receipt.fresh {
             let key = number(ofKey: operation.key)
             let version = operation.version
@@ -359,7 +363,7 @@ final class ReplicaModel {
         wire.removeAll { $0.due <= now && busyUntil[$0.to] <= now }
         due.shuffle(using: &random)
         due.removeAll { groups[$0.from] != groups[$0.to] }
-        // What came while a node was busy it takes over at once.
+        // A node merges the packets that arrived while it was busy as one batch.
         for index in nodes.indices where busyUntil[index] == now {
             let operations = due.compactMap { $0.to == index ? $0.content.operation : nil }
             guard operations.count > 1 else { continue }

@@ -3,10 +3,10 @@ import Testing
 
 @testable import RegistryStore
 
-/// The rules of replication under random schedules: nothing is lost, nothing comes back, all nodes agree in the end.
+/// The replication guarantees under random schedules: no write is lost, no delete is undone, and all nodes converge.
 @Suite(.serialized)
 struct ReplicaModelPropertyTests {
-    @Test("real registries keep the rules through loss, splits, crashes, wrong clocks and forgetting")
+    @Test("Replication invariants hold under loss, partitions, crashes, clock skew and tombstone expiry")
     func rules() throws {
         var seeds = SeededRandom(test: "replica model")
         var (sessions, resets, late, batches) = (0, 0, 0, 0)
@@ -28,13 +28,14 @@ struct ReplicaModelPropertyTests {
         let seen = "\(sessions) sessions, \(resets) resets, \(batches) batches"
         print("replica model: \(seen), \(late) of \(runs) runs set aside")
         #expect(sessions > 100 && batches > 100)
-        // What was set aside says nothing: most runs must say something.
+        // Runs with a late arrival prove nothing, so they must be rare.
         #expect(late * 4 < runs)
     }
 
-    @Test("every planted fault is found", arguments: ModelFault.allCases)
+    @Test("Every planted fault is detected", arguments: ModelFault.allCases)
     func plantedFaults(fault: ModelFault) throws {
-        // Forgetting matters only where splits outlast it; there a sound run may fail too, which then says nothing.
+        // Discarded tombstones only matter if partitions outlast them. A run without the fault may then fail too, in
+        // which case the seed is skipped.
         let hasLongSplits = fault == .noFloor || fault == .holesIgnored
         for seed in 0..<UInt64(1000) {
             let broken = try ReplicaModel(seed: seed, fault: fault, hasLongSplits: hasLongSplits)

@@ -4,7 +4,7 @@ import Testing
 
 @testable import RegistryStore
 
-/// Two nodes of a cluster on one clock, each with a registry of its own.
+/// Two cluster nodes with separate registries and a shared virtual clock.
 struct SyncPair {
     let clock = VirtualClock()
     let a: Fixture
@@ -17,7 +17,7 @@ struct SyncPair {
         b.registry.startReplicating()
     }
 
-    /// All pages of a session from one to another.
+    /// Returns all pages of a sync session from one registry to another.
     static func pages(_ from: Registry, to: Registry, size: Int = 2) -> [SyncPage] {
         var source = from.openSync(to: to.context())
         var pages: [SyncPage] = []
@@ -34,10 +34,10 @@ struct SyncPair {
     }
 }
 
-/// Sessions between two stores: whole or not at all.
+/// Sync sessions between two stores, whose context is joined completely or not at all.
 struct SyncTests {
     @Test(
-        "equal entries with as many holes in what is known are told apart, and a session closes them",
+        "Nodes with equal entries but different gaps are detected, and a session fills the gaps",
         arguments: [([1, 2, 3, 6], [1, 6]), ([1, 2, 6], [1, 4, 6]), ([1, 2, 6], [1, 3, 4, 5, 6])])
     func holes(ofA: [UInt64], ofB: [UInt64]) throws {
         let pair = try SyncPair()
@@ -50,7 +50,7 @@ struct SyncTests {
                 _ = node.registry.merge([operation])
             }
         }
-        // First A asks, then B what A has by then; where as many are missing, who lacks something is not told.
+        // A syncs from B first, then B from A. With equal numbers of gaps, the digest cannot show which node is behind.
         let all = Set(ofA + ofB)
         for (asker, giver, lacks) in [
             (pair.a, pair.b, ofA.count == ofB.count || all.count > ofA.count), (pair.b, pair.a, all.count > ofB.count),
@@ -62,7 +62,7 @@ struct SyncTests {
         #expect(pair.a.registry.digest() == pair.b.registry.digest())
     }
 
-    @Test("a session brings entries, removals and leases byte for byte, and both agree")
+    @Test("A session transfers entries, tombstones and leases exactly, and the nodes then agree")
     func whole() throws {
         let pair = try SyncPair()
         try pair.a.put(pair.a.key("plain"), "not JSON")
@@ -85,7 +85,7 @@ struct SyncTests {
         #expect(pair.b.registry.counts().tombstones == 1)
         #expect(pair.b.inconsistency == nil)
         #expect(pair.b.registry.compare(with: pair.a.registry.digest()) == .covered)
-        // A third node hears of the suspended lease from one that does not count it.
+        // A third node learns of the suspended lease from a node that does not own it.
         let third = try Fixture(node: "c", origin: 0xc3, clock: pair.clock)
         third.registry.startReplicating()
         try SyncPair.sync(pair.b.registry, to: third.registry)
@@ -95,7 +95,7 @@ struct SyncTests {
         #expect(third.registry.operation(namespace: .default, key: key) == original)
     }
 
-    @Test("any proper part of a session joins nothing", arguments: 0..<20 * SeededRandom.effort)
+    @Test("An incomplete session does not join the sender's context", arguments: 0..<20 * SeededRandom.effort)
     func part(round: Int) throws {
         var random = SeededRandom(seed: UInt64(round))
         let pair = try SyncPair()
@@ -110,10 +110,10 @@ struct SyncTests {
         let missing = random.below(pages.count)
         for (index, page) in pages.enumerated() where index != missing {
             #expect(try !pair.b.registry.receive(page, in: &session).isComplete)
-            // A page twice is nothing.
+            // A duplicate page changes nothing.
             #expect(try pair.b.registry.receive(page, in: &session).receipt.changes.isEmpty)
         }
-        // What came is known by its own dots; no range is.
+        // The context contains only the dots that were received, not whole ranges.
         let sent = Set(pages.indices.filter { $0 != missing }.flatMap { pages[$0].operations.map(\.version.dot) })
         let head = pair.a.registry.context().completeHead(origin: 0xa1)
         let context = pair.b.registry.context()
@@ -127,7 +127,7 @@ struct SyncTests {
         #expect(throws: SyncError.sessionIsOver) { try pair.b.registry.receive(pages[0], in: &session) }
     }
 
-    @Test("what is written while a session runs is in it, or comes with the next")
+    @Test("Writes made during a session are included in it")
     func writesMeanwhile() throws {
         let pair = try SyncPair()
         for index in 0..<9 { try pair.a.put(pair.a.key("k\(index)"), "v") }
@@ -136,7 +136,7 @@ struct SyncTests {
         var step = 0
         while let page = pair.a.registry.nextPage(of: &source, operationsMax: 2) {
             try pair.b.registry.receive(page, in: &session)
-            // Entries that the walk has passed and that it has not reached yet, until they are enough.
+            // For the first few pages, change entries both behind and ahead of the scan.
             if step < 6 {
                 try pair.a.put(pair.a.key("k\(step)"), "later")
                 try pair.a.delete(pair.a.key("k\(8 - step)"))
@@ -149,14 +149,14 @@ struct SyncTests {
         #expect(pair.b.keys() == pair.a.keys())
     }
 
-    @Test("what a node forgot having removed goes by reset, but for leases that run at the receiver")
+    @Test("A reset removes entries whose tombstones were discarded, unless their lease runs at the receiver")
     func reset() throws {
         let pair = try SyncPair()
         try pair.a.register("s", "kept", lease: .own(milliseconds: 1000))
         try pair.a.register("s", "removed", lease: .own(milliseconds: 1000))
         try pair.a.register("s", "renewed", lease: .own(milliseconds: 1000))
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
-        // The client of one of them goes to the other node, which becomes its home while the two are apart.
+        // One client moves to the other node, which takes ownership of its lease during the partition.
         try pair.b.registry.renew(namespace: .default, id: "renewed")
         for id in ["removed", "renewed"] { try pair.a.delete(pair.a.layout.primaryKey(service: "s", id: id)) }
         let adopted = try #require(pair.b.entry(id: "renewed")?.version)
@@ -183,7 +183,7 @@ struct SyncTests {
         #expect(pair.a.registry.summary() == pair.b.registry.summary())
     }
 
-    @Test("a session whose sender forgets a removal on the way is void")
+    @Test("A session is void if the sender discards a needed tombstone during it")
     func void() throws {
         var limits = RegistryLimits()
         limits.tombstoneMilliseconds = 1000
@@ -204,13 +204,13 @@ struct SyncTests {
         }
         #expect(last?.state == .void)
         #expect(pair.b.registry.context() == before)
-        // The next one is a reset and brings the two together.
+        // The next session is a reset and makes the nodes converge.
         try SyncPair.sync(pair.a.registry, to: pair.b.registry)
         #expect(pair.b.keys().isEmpty)
         #expect(pair.b.registry.context() == pair.a.registry.context())
     }
 
-    @Test("a node that cannot take everything over does not say that it has")
+    @Test("A node that rejects operations does not add them to its context")
     func refused() throws {
         var limits = RegistryLimits()
         limits.maxLeases = 2
@@ -223,7 +223,7 @@ struct SyncTests {
         #expect(b.registry.counts().instances == 2)
         #expect(b.registry.counts().remoteRefused == 1)
         #expect(!b.registry.context().contains(origin: 0xa1, sequence: 3))
-        // Once there is room the rest comes.
+        // Once there is capacity, the remaining operations arrive.
         try a.delete(a.layout.primaryKey(service: "s", id: "i0"))
         #expect(try SyncPair.sync(a.registry, to: b.registry).state == .refused(1))
         try SyncPair.sync(a.registry, to: b.registry)
@@ -231,7 +231,7 @@ struct SyncTests {
     }
 
     @Test(
-        "other nodes' writes have room up to twice the bounds of the doors; what is there may be written and removed",
+        "Remote writes may use twice the local limits, and existing keys can still be updated and deleted",
         arguments: ["entries", "bytes"])
     func remoteBounds(bound: String) throws {
         var limits = RegistryLimits()
@@ -246,14 +246,14 @@ struct SyncTests {
         #expect(state == .refused(2) && counts.entries == 4)
         #expect(counts.remoteRefused == 2 && counts.remoteBeyondLimit == 2)
         #expect(counts.entryBytes <= limits.remoteMemoryBytes)
-        // A door of the node itself is closed long before.
+        // Local writes are rejected well before that.
         #expect(throws: RegistryError.self) { try b.put(b.key("own"), "x") }
         try a.put(a.key("k0"), "y")
         try a.delete(a.key("k1"))
         _ = try SyncPair.sync(a.registry, to: b.registry)
         #expect(b.entry(b.key("k0")).map { text(b.registry.value(of: $0)) } == "y")
         #expect(b.entry(b.key("k1")) == nil)
-        // With room again everything comes.
+        // Once there is capacity again, everything arrives.
         try a.delete(a.key("k2"))
         _ = try SyncPair.sync(a.registry, to: b.registry)
         _ = try SyncPair.sync(a.registry, to: b.registry)
@@ -261,7 +261,7 @@ struct SyncTests {
         #expect(b.inconsistency == nil)
     }
 
-    @Test("pages that contradict each other are refused")
+    @Test("Contradictory pages are rejected")
     func malformed() throws {
         let pair = try SyncPair()
         var first = SyncPage(number: 0)
@@ -279,7 +279,7 @@ struct SyncTests {
         var lie = SyncPage(number: 1)
         lie.end = .complete([])
         #expect(throws: SyncError.malformed) { try pair.b.registry.receive(lie, in: &session) }
-        // A context that cannot be is not taken over, nor is anything beside it.
+        // A page with an invalid context is rejected entirely.
         var bad = SyncPage(number: 0)
         bad.opening = .delta
         bad.end = .complete([SyncOrigin(origin: 1, head: 5, gaps: [5...5], floor: 0)])
@@ -288,7 +288,7 @@ struct SyncTests {
         #expect(pair.b.registry.context().origins.isEmpty)
     }
 
-    @Test("a reset session is void when its sender was reset itself meanwhile")
+    @Test("A reset session is void if its sender is itself reset during it")
     func resetWithinReset() throws {
         var limits = RegistryLimits()
         limits.tombstoneMilliseconds = 1000
@@ -297,7 +297,7 @@ struct SyncTests {
         third.registry.startReplicating()
         for id in ["x", "y"] { try third.register("s", id, lease: .own(milliseconds: 1_000_000)) }
         for fixture in [pair.a, pair.b] { try SyncPair.sync(third.registry, to: fixture.registry) }
-        // The first removal is forgotten where it was made, and so is the second at the third node.
+        // Both `a` and the third node make a delete and then discard its tombstone.
         try third.delete(third.layout.primaryKey(service: "s", id: "x"))
         try pair.a.register("t", "z", lease: .own(milliseconds: 1_000_000))
         try pair.a.delete(pair.a.layout.primaryKey(service: "t", id: "z"))

@@ -5,7 +5,7 @@ import Testing
 
 /// Deletes of keys that the node has not received yet.
 struct UnseenDeleteTests {
-    @Test("a delete beats an earlier write that it has not seen, but not a later one")
+    @Test("A delete beats an earlier write that it has not seen, but not a later one")
     func key() throws {
         let pair = try SyncPair()
         let (earlier, later) = (pair.a.key("earlier"), pair.a.key("later"))
@@ -21,7 +21,7 @@ struct UnseenDeleteTests {
     }
 
     @Test(
-        "a range delete removes the earlier writes in its range",
+        "A range delete removes the earlier writes in its range",
         arguments: [
             (KeyRange(prefix: Array("b".utf8)), ["a", "b3", "c"]),
             (KeyRange(lower: Array("a".utf8), upper: Array("b2".utf8)), ["b2", "b3", "c"]),
@@ -40,7 +40,7 @@ struct UnseenDeleteTests {
         #expect(pair.b.keys(namespace: Namespace("other")) == ["b1"])
     }
 
-    @Test("a put that follows deletes of its key in the same batch stays")
+    @Test("A put survives deletes of its key earlier in the same batch")
     func deleteThenPut() throws {
         let pair = try SyncPair()
         try pair.a.registry.apply([
@@ -55,7 +55,7 @@ struct UnseenDeleteTests {
         #expect(pair.b.keys() == ["k"])
     }
 
-    @Test("each namespace has its own limit, on peers too, and tombstones of real entries do not count")
+    @Test("Each namespace has its own limit, on peers too, and tombstones of real entries do not count")
     func limit() throws {
         var limits = RegistryLimits()
         (limits.unseenTombstonesPerNamespace, limits.rangeTombstonesPerNamespace) = (3, 2)
@@ -76,7 +76,7 @@ struct UnseenDeleteTests {
         }
     }
 
-    @Test("no tombstone is left outside a cluster, by a refused batch, or for a key that peers would refuse")
+    @Test("No tombstone is left outside a cluster, by a rejected batch, or for a key that peers would reject")
     func none() throws {
         let alone = try Fixture()
         try alone.delete([1])

@@ -1,49 +1,49 @@
 import RegistryStore
 
-/// What a run found wrong.
+/// An invariant violation found by a simulation run.
 package struct ClusterViolation: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Invariant: String, CaseIterable, Sendable {
-        /// Equal states in the end, within the bound.
+        /// All nodes converge within the time limit.
         case convergence = "I3"
-        /// A removed entry does not come back.
+        /// A deleted entry does not come back.
         case resurrection = "I4"
-        /// An expiry ends what it was made for and nothing newer.
+        /// An expiry removes the write it was created for, never a newer one.
         case expiry = "I5"
-        /// Who renews is there.
+        /// An instance that sends heartbeats resolves.
         case absence = "I6"
-        /// Who stopped is gone.
+        /// An instance that stopped sending heartbeats disappears.
         case staleness = "I7"
-        /// What a node claims to know it has had.
+        /// A node's causal context covers only operations that it has applied.
         case context = "I8"
-        /// Dots and incarnations are used once.
+        /// Dots and incarnations are never reused.
         case identity = "I9"
-        /// Bounds hold.
+        /// Resource limits hold.
         case bounds = "I10"
-        /// Who is ready has what two others had.
+        /// A ready node has the state of two peers.
         case readiness = "I12"
-        /// The last version of all is what everybody shows.
+        /// Every node ends up with the highest version of each key.
         case lastWriter = "C5"
-        /// What is over is preserved as long as, and ends as slowly as the rules say.
+        /// Overdue leases are preserved and expired according to the preservation rules.
         case preservation = "C8"
-        /// A converged cluster returns the last write that a client had acknowledged.
+        /// A converged cluster returns the last acknowledged write.
         case acknowledgedWrite = "C9"
     }
 
     package let invariant: Invariant
-    /// Milliseconds from the beginning.
+    /// Milliseconds since the start of the run.
     package let at: Int64
     package let text: String
 
     package var description: String { "\(invariant.rawValue) at \(at) ms: \(text)" }
 }
 
-/// Every operation there ever was, and what each node has had of each key.
+/// The checker's ledger: every operation ever created, and the versions that each node has seen of each key.
 struct ClusterBooks {
     struct Made {
         let key: Int
         let version: Version
         let value: PutValue?
-        /// What an expiry ended.
+        /// For an expiry, the version that it removed.
         let ended: Version?
         let node: Int
         let boot: Int
@@ -52,24 +52,24 @@ struct ClusterBooks {
     }
 
     private(set) var made: [Dot: Made] = [:]
-    /// By key, in the order of their making.
+    /// The operations of each key, in creation order.
     private(set) var byKey: [[Made]] = []
     private var numbers: [EntryKey: Int] = [:]
     private(set) var keys: [EntryKey] = []
-    /// By origin.
+    /// The process behind each origin.
     private var processes: [UInt64: (node: Int, boot: Int)] = [:]
-    /// Per node and key the greatest version that was there.
+    /// The highest version that each node has seen of each key.
     private(set) var known: [[Version?]]
-    /// Per node the writes that were there since it last began with nothing.
+    /// The writes that each node has seen since it last started empty.
     private var had: [Set<Dot>]
-    /// Keys of which an operation arrived after the time of removals: nothing is promised then.
+    /// The keys for which an operation arrived after the tombstone retention time. No guarantees apply to them.
     private(set) var late: Set<Int> = []
-    /// When the last operation was made, in microseconds.
+    /// When the last operation was created, in microseconds.
     private(set) var lastMade: Int64 = 0
-    /// Milliseconds from the making of an operation to its arrival.
+    /// The milliseconds from the creation of each operation to its arrival at a peer.
     private(set) var delays: [Int64] = []
     private(set) var reasserted = 0
-    /// Operations up to this time, in microseconds, are on a disk that is a month old.
+    /// Operations up to this time, in microseconds, are on a month-old disk.
     private var agedAt = Int64.min
     let tombstoneMilliseconds: Int64
 
@@ -92,7 +92,7 @@ struct ClusterBooks {
 
     func name(_ key: Int) -> String { String(decoding: keys[key].key.suffix(12), as: UTF8.self) }
 
-    /// A process came up with what it had kept, or with nothing.
+    /// Records that a process started, either restored from disk or empty.
     mutating func begin(_ node: Int, boot: Int, _ registry: Registry, isEmpty: Bool) {
         processes[registry.origin] = (node, boot)
         if isEmpty { had[node] = [] }
@@ -107,7 +107,7 @@ struct ClusterBooks {
         for key in keys.indices where known.contains(where: { $0[key] != known[0][key] }) { late.insert(key) }
     }
 
-    /// Notes a change at a node, and looks for what must never happen.
+    /// Records a change at a node and checks the safety invariants.
     mutating func note(_ change: Change, at node: Int, boot: Int, origin: UInt64, now: Int64) throws(ClusterViolation) {
         let key = number(of: change.key, in: change.namespace)
         let version = change.version
@@ -138,12 +138,13 @@ struct ClusterBooks {
         if version.origin != origin, let made = made[version.dot] { delays.append((now - made.at) / 1_000) }
     }
 
-    /// Of two removals the older one may be the last that is remembered.
+    /// Returns whether a version regresses. Of two removals, a node may validly remember only the older one.
     private static func goesBack(_ version: Version, _ before: Version) -> Bool {
         version < before && (version.kind == .write || before.kind == .write)
     }
 
-    /// Whether an operation is older than removals are remembered; then its key is left alone.
+    /// Returns whether an operation is older than the tombstone retention time, and if so exempts its key from the
+    /// checks.
     private mutating func isLate(_ version: Version, _ key: Int, _ now: Int64) -> Bool {
         if late.contains(key) { return true }
         guard let made = made[version.dot], made.at <= agedAt || (now - made.at) / 1_000 > tombstoneMilliseconds else {
@@ -158,7 +159,7 @@ struct ClusterBooks {
     ) throws(ClusterViolation) {
         let version = change.version
         if let other = made[version.dot] {
-            // A reset removes an entry by the version that it had.
+            // A reset removes an entry under the entry's own version.
             let isSame = other.key == key && other.version.hlc == version.hlc
             if isSame, other.version.kind == version.kind || version.kind == .delete { return }
             throw violation(
@@ -189,10 +190,10 @@ struct ClusterBooks {
         lastMade = operation.at
     }
 
-    /// Notes that an operation is told again that had gone out of the world.
+    /// Records that a replay reintroduced an operation that no node had any more.
     mutating func noteRevived(at now: Int64) { lastMade = now }
 
-    /// What a node knows of keys, also where nothing shows: removals of what it never had.
+    /// Checks a node's versions of all keys, including tombstones for keys it never had.
     mutating func look(at node: Int, _ registry: Registry, now: Int64) throws(ClusterViolation) {
         for key in keys.indices {
             guard let version = registry.operation(keys[key])?.version else { continue }
@@ -208,7 +209,7 @@ struct ClusterBooks {
         }
     }
 
-    /// An operation is in a context only if it, or what replaced it, is or was there.
+    /// Checks that the node has every operation that its context covers, or a newer one for the same key.
     func checkContext(of node: Int, _ registry: Registry, now: Int64) throws(ClusterViolation) {
         let context = registry.context()
         for key in byKey.indices where !late.contains(key) {
@@ -243,7 +244,7 @@ extension Registry {
 }
 
 extension Version {
-    /// For people: time, counter, kind, the end of the origin, number.
+    /// A short form for messages: time, counter, kind, low bits of the origin and sequence number.
     var brief: String {
         let sign = kind == .write ? "w" : kind == .expiry ? "x" : "d"
         return "\(hlc >> 16).\(hlc & 0xffff)\(sign)\(origin & 0xffff):\(sequence)"

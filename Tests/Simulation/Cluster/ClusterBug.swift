@@ -3,60 +3,60 @@ import RegdnsTestKit
 package import RegistryStore
 import Replication
 
-/// A rule that a run breaks on purpose, to show that the checks would see it. Planted at the seams: in what goes over
-/// the wire, in how processes are started, in what they are told.
+/// A deliberately planted bug, used to prove that the checks detect it. Bugs are injected at the boundaries: in frames,
+/// in process startup and in events.
 package enum ClusterBug: String, CaseIterable, Sendable {
-    /// A restarted process keeps its origin and counts from 1 again.
+    /// A restarted process reuses its origin and restarts its sequence at 1.
     case originReused
-    /// The sender's context is joined with the first page of a session.
+    /// The sender's context is merged on the first page of a session.
     case sessionJoinedEarly
-    /// Packets claim ranges: with an operation all earlier ones of its origin count as known.
+    /// An announced operation marks all earlier ones from its origin as known.
     case rangesClaimed
-    /// A context names an operation that is yet to be made.
+    /// A context covers an operation that does not exist yet.
     case contextAhead
-    /// An expiry has the present time instead of that of the write it ends.
+    /// An expiry uses the current time instead of the time of the write it removes.
     case expiryNow
-    /// A write takes the clock only, not what it writes over.
+    /// A write uses only the clock and ignores the version that it overwrites.
     case noCausalBump
-    /// A node gives up a lease that runs there when others expire it.
+    /// A node accepts a remote expiry of a lease that is still active locally.
     case noReassert
-    /// Heartbeats are passed on once, which is lost, and nobody asks whether they arrived.
+    /// Forwarded heartbeats are lost but treated as acknowledged.
     case unacknowledged
-    /// Batches of heartbeats count however old they are, and somebody plays recorded ones again.
+    /// Heartbeat batches are accepted at any age, and recorded ones are replayed.
     case oldBatches
-    /// What a reset would remove stays.
+    /// A reset does not remove entries.
     case deltaInsteadOfReset
-    /// A restarted process does not know how far it has forgotten removals.
+    /// A restarted process forgets how far it has dropped tombstones.
     case floorsForgotten
-    /// Questions do not tell of holes.
+    /// Wants omit the gaps in their context.
     case gapsForgotten
-    /// Leases that come back from the disk are over at once.
+    /// Leases restored from disk expire immediately.
     case restoredOver
-    /// Leases of a home that is gone end at once.
+    /// The leases of an absent owner expire immediately.
     case stewardAtOnce
-    /// Nobody is told that a member is gone.
+    /// The replicator is not notified when a member is gone.
     case deathsUnheard
-    /// Whoever hears of a lease counts it.
+    /// Every node that receives a lease becomes its owner.
     case twoHomes
-    /// A node does not hear what others say of it, and so never objects.
+    /// A node ignores gossip about itself, so it never refutes.
     case deafToItself
-    /// Digests look as if all were equal.
+    /// Digests always appear to match.
     case digestsAgree
-    /// A session leaves its last operation out.
+    /// Each page omits its last operation.
     case operationLeftOut
-    /// Sessions bring no removals.
+    /// Sessions omit tombstones.
     case removalsLeftOut
-    /// What comes twice is taken for something new.
+    /// A duplicate operation is treated as a new write.
     case duplicatesAsNew
-    /// A pull is called complete before anything has come.
+    /// A pull is reported complete before any page arrives.
     case pullPretended
-    /// Operations from the future are refused.
+    /// Operations with a future timestamp are rejected.
     case futureRefused
-    /// Leases are preserved for ever.
+    /// Leases are preserved forever.
     case preservedForEver
-    /// However many leases are over at once, they end at once.
+    /// Leases are never preserved, however many are overdue.
     case preservedNot
-    /// What is preserved cannot be removed by others.
+    /// Remote deletes of preserved entries are ignored.
     case preservedUnremovable
     /// A write that equals the local value is acknowledged and not recorded.
     case equalWriteIgnored
@@ -65,12 +65,12 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     /// A node drops its entries when its disk is a month old.
     case oldDiskWiped
 
-    /// Makes sure that what the bug is about happens.
+    /// Adjusts a scenario so that it triggers the bug.
     package func prepare(_ scenario: inout ClusterScenario) {
         scenario.nodes = min(scenario.nodes, 5)
         scenario.actions = max(scenario.actions, 60)
         scenario.isSealed = false
-        // What is preserved would hide what ends wrongly.
+        // Preservation would hide incorrect expiries.
         scenario.preservation = 0
         scenario.faults.removeAll { $0.kind == .silence }
         let (warm, calm) = (scenario.warmUp, scenario.calmAt)
@@ -85,7 +85,7 @@ package enum ClusterBug: String, CaseIterable, Sendable {
         case .duplicatesAsNew:
             scenario.faults = [ClusterFault(.babble, at: 0, length: calm + 60_000, amount: 20)]
         case .noReassert:
-            // The others have to notice, and to wait for a lease and a grace.
+            // The other nodes must detect the failure, then wait for a lease and its grace period.
             scenario.timing = .fast
             scenario.lease = 6_000
             scenario.renewing += 6
@@ -106,7 +106,7 @@ package enum ClusterBug: String, CaseIterable, Sendable {
         case .unacknowledged:
             scenario.renewing += 6
             scenario.lease = 6_000
-            // Where nothing else is lost nobody ends what is kept up anywhere.
+            // Without other faults, a lease that is renewed at any node must never expire.
             scenario.faults = []
         case .oldBatches:
             scenario.renewing += 6
@@ -115,7 +115,7 @@ package enum ClusterBug: String, CaseIterable, Sendable {
             scenario.hasDisk = true
             scenario.nodes = 4
             scenario.tombstones = 15
-            // Seldom enough that some removals are the last word for long.
+            // Few enough actions that some deletes stay the latest operation for a long time.
             scenario.actions = 30
             scenario.permanent = 12
             scenario.chaos = max(scenario.chaos, 60_000)
@@ -159,10 +159,10 @@ package enum ClusterBug: String, CaseIterable, Sendable {
     var needsCore: Bool { [.expiryNow, .noCausalBump, .noReassert].contains(self) }
 }
 
-/// Reaches into registries where nothing else can; set by tests.
+/// Hooks that tests use to reach into registries and to trace a run.
 package struct ClusterHooks: Sendable {
     package var made: @Sendable (Registry, ClusterBug?) -> Void
-    /// Takes what happens, line by line; nil when nobody reads it.
+    /// Receives the event log line by line, if set.
     package var tell: (@Sendable (String) -> Void)?
 
     package init(
@@ -174,11 +174,11 @@ package struct ClusterHooks: Sendable {
     }
 }
 
-/// A planted bug at work.
+/// Injects a planted bug into a run.
 struct ClusterPlanted {
     let bug: ClusterBug?
     private var seen: [Int: Set<String>] = [:]
-    /// Taken off a registry's clock while it is restored.
+    /// An offset subtracted from a registry's clock while it is restored.
     let shift: VirtualClock
 
     init(_ bug: ClusterBug?) {
@@ -212,7 +212,7 @@ struct ClusterPlanted {
         shift.advance(milliseconds: -60_000)
     }
 
-    /// The rules of preservation that a process has.
+    /// Returns the preservation rules, as modified by the bug.
     func rules(_ rules: Preservation?) -> Preservation? {
         guard var rules else { return nil }
         switch bug {
@@ -348,7 +348,7 @@ struct ClusterPlanted {
         Int64(operation.version.hlc >> 16) > node.moment.unix + 10_000
     }
 
-    /// Whether an operation removes what is preserved here.
+    /// Returns whether an operation deletes an entry that is preserved on this node.
     private func isOfPreserved(_ operation: RemoteOperation, _ registry: Registry) -> Bool {
         guard operation.version.kind == .delete,
             let entry = registry.entry(namespace: operation.namespace, key: operation.key)
@@ -367,7 +367,7 @@ struct ClusterPlanted {
 
     // MARK: Sessions
 
-    /// What a sender makes of a page.
+    /// Returns a page as modified by the bug on the sender.
     func page(_ page: SyncPage, from node: ClusterNode) -> SyncPage {
         var page = page
         switch bug {
@@ -392,7 +392,7 @@ struct ClusterPlanted {
         return page
     }
 
-    /// What a receiver makes of it.
+    /// Returns a page as modified by the bug on the receiver.
     func received(_ page: SyncPage, at node: ClusterNode) -> SyncPage {
         var page = page
         switch bug {

@@ -3,18 +3,18 @@ import HTTPServer
 import RegdnsTestKit
 import RegistryStore
 
-/// Somebody who registers something, and what he knows of it.
+/// A simulated client, and the state that it expects its registration to be in.
 struct ClusterClient {
     enum Kind: Hashable {
-        /// Heartbeats; registers again when told that there is no such instance.
+        /// Sends heartbeats, and registers again if the instance is not found.
         case renewing
-        /// Puts the same again, as SkyDNS's and etcd's clients do.
+        /// Repeats the same put, as SkyDNS and etcd clients do.
         case putting
-        /// No lease.
+        /// Writes a key without a lease.
         case permanent
-        /// A granted lease with some keys.
+        /// Holds a granted lease with several keys.
         case granted
-        /// No lease, and others write the same key.
+        /// Writes a key without a lease from several nodes concurrently.
         case contested
     }
 
@@ -25,28 +25,29 @@ struct ClusterClient {
     let resource: ClusterResource?
     /// The machine that it runs on.
     var location: Int
-    /// Whether its heartbeats go to any node, or to its own as long as that is there.
+    /// Whether it sends heartbeats to a random node instead of preferring its local one.
     let roams: Bool
     let lease: Int64
     var body = 0
     var isOn = false
-    /// When it began, stopped, and stopped by a removal that was acknowledged, in microseconds.
+    /// When it last started and stopped, in microseconds.
     var onSince: Int64 = 0
     var offSince: Int64 = 0
     var grantedID: LeaseID?
-    /// When all of it was last written, in microseconds.
+    /// When all of its keys were last written, in microseconds.
     var putAt: Int64 = .min / 2
-    /// The last word with a node: when, and since when all of them were with this one, none too late.
+    /// The time of the last acknowledgement, since when all heartbeats were on time, and which node has received all of
+    /// them since when.
     var lastAck: Int64 = .min / 2
     var steadySince: Int64 = .max
     var stickNode = -1
     var stickSince: Int64 = .max
-    /// The last word with each node.
+    /// The time of the last acknowledgement from each node.
     var acks: [Int: Int64] = [:]
 
     var isLeased: Bool { kind == .renewing || kind == .putting || kind == .granted }
 
-    /// The longest time between two heartbeats, in microseconds.
+    /// The maximum interval between heartbeats, in microseconds.
     var interval: Int64 { lease * 1_000 / 3 }
 
     mutating func acknowledged(by node: Int, at now: Int64) {
@@ -111,9 +112,9 @@ extension ClusterWorld {
         return ClusterResource(api, service: clients.count % 3, id: name, leaseSeconds: seconds, layout: layout)
     }
 
-    // MARK: Calls
+    // MARK: Requests
 
-    /// Nodes that a client can talk to, its own first.
+    /// Returns the nodes that a client can reach, local node first.
     private func reachable(from location: Int) -> [ClusterNode] {
         guard !isSilent(location) else { return [] }
         let others = nodes.indices.filter { $0 != location }.shuffled(using: &clientRandom)
@@ -123,7 +124,7 @@ extension ClusterWorld {
         }
     }
 
-    /// Whether clients of a machine reach nobody.
+    /// Returns whether a `silence` fault cuts off the clients on a machine.
     private func isSilent(_ location: Int) -> Bool {
         active.contains { place in
             let fault = scenario.faults[place]
@@ -133,7 +134,7 @@ extension ClusterWorld {
 
     enum Answer {
         case done
-        /// The node refuses writes; another may take them.
+        /// The node rejects writes. Another node may accept them.
         case refused
         case notFound
     }
@@ -143,7 +144,7 @@ extension ClusterWorld {
         node.setClock(now)
         defer {
             drain(node)
-            // An answer is given when everything is kept.
+            // The response is sent only after the write is persisted.
             flush(node)
         }
         do throws(RegistryError) {
@@ -176,11 +177,10 @@ extension ClusterWorld {
         return .refused
     }
 
-    /// Tries up to three nodes until one does not refuse.
+    /// Tries up to three nodes until one accepts the request.
     ///
-    /// - Parameters:
-    ///   - request: sent to the API handlers; if it is nil, `body` calls the store instead.
-    /// - Returns: the node that responded, and its response.
+    /// - Parameter request: The request for the API handlers. If nil, `body` calls the store instead.
+    /// - Returns: The node that responded, and its response.
     private func ask(
         _ targets: [ClusterNode], _ request: HTTPCall?, _ body: (Registry) throws(RegistryError) -> Void
     ) async -> (node: Int, answer: Answer)? {
@@ -201,7 +201,7 @@ extension ClusterWorld {
         }
     }
 
-    /// Writes what the client has.
+    /// Writes the client's current value.
     private func put(_ index: Int, at targets: [ClusterNode]) async -> Bool {
         let client = clients[index]
         var granted = client.grantedID
@@ -224,7 +224,7 @@ extension ClusterWorld {
         guard let done, done.answer == .done else { return false }
         clients[index].grantedID = granted
         clients[index].putAt = now
-        // A put over a granted lease does not renew it.
+        // A put on an existing granted lease does not renew it.
         if client.kind != .granted || granted != client.grantedID {
             clients[index].acknowledged(by: done.node, at: now)
         }
@@ -273,7 +273,7 @@ extension ClusterWorld {
 
     // MARK: Actions
 
-    /// Somebody does something new.
+    /// Makes a random client start, update, move, deregister or stop.
     func act() async {
         guard now < scenario.calmAt * 1_000 else { return }
         let pause = 60_000_000 / Int64(scenario.actions)
@@ -326,11 +326,12 @@ extension ClusterWorld {
                 try registry.apply(client.keys.map { .delete(namespace: .default, key: $0) })
             }
         }
-        // A client with a lease goes whatever the answer; without one it stays until somebody takes the removal.
+        // A client with a lease stops whatever the response. One without stays registered until a node accepts the
+        // delete.
         if client.isLeased || done?.answer == .done { clients[index].stop(at: now) }
     }
 
-    /// Somebody else removes what a client has, which may be kept by then though its lease is over.
+    /// Deletes a client's keys as an operator would, possibly while their lease is preserved.
     private func removeByOperator(_ index: Int) async {
         let targets = nodes.filter { $0.running?.isReady == true && !$0.isLeaving }.shuffled(using: &clientRandom)
         let keys = clients[index].keys
@@ -340,7 +341,7 @@ extension ClusterWorld {
         if done != nil, clients[index].isOn { clients[index].stop(at: now) }
     }
 
-    /// The same key is written from two sides.
+    /// Writes the same key at two nodes.
     private func contest(_ index: Int) async {
         let first = reachable(from: clientRandom.below(nodes.count))
         let second = reachable(from: clientRandom.below(nodes.count))

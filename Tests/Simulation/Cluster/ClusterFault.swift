@@ -1,50 +1,51 @@
-/// Something that goes wrong for a while.
+/// A fault injected for a period of time.
 package struct ClusterFault: Hashable, Sendable {
     package enum Kind: String, CaseIterable, Sendable {
-        /// `amount` percent of all packets are lost; streams wait for what is.
+        /// `amount` percent of packets are lost. On streams, each loss causes a retransmission delay.
         case loss
-        /// `amount` percent of all packets come twice.
+        /// `amount` percent of packets are duplicated.
         case duplicate
-        /// One bit of `amount` percent of all packets is turned over.
+        /// `amount` percent of packets have one bit flipped.
         case flip
-        /// Nothing gets from `node` to `other`.
+        /// All traffic from `node` to `other` is dropped.
         case cut
-        /// Nothing passes between the nodes whose bits are set in `amount` and the rest.
+        /// A network partition between the nodes whose bits are set in `amount` and the rest.
         case split
-        /// Each node reaches its two neighbours alone.
+        /// Each node reaches only its two neighbours.
         case ring
-        /// Nothing gets to or from `node`.
+        /// All traffic to and from `node` is dropped.
         case isolate
-        /// `amount` milliseconds more between `node` and `other`.
+        /// The latency between `node` and `other` increases by `amount` milliseconds.
         case slow
-        /// The process of `node` stands still.
+        /// The process on `node` stalls.
         case pause
-        /// The process of `node` ends and comes back with nothing.
+        /// The process on `node` crashes and restarts without its data.
         case crash
-        /// The process of `node` ends and comes back with what it had kept; `amount` 1: but for the last second.
+        /// The process on `node` crashes and restarts from disk. If `amount` is 1, the last second of writes is lost.
         case stop
-        /// The machine of `node` ends with the clients on it, and never comes back.
+        /// The machine `node` fails permanently, together with its clients.
         case gone
-        /// `node` leaves in an orderly way and comes back.
+        /// `node` leaves gracefully and restarts.
         case leave
-        /// Ticks of `node` come up to `amount` milliseconds late.
+        /// Ticks on `node` are delayed by up to `amount` milliseconds.
         case late
-        /// The wall clock of `node` is off by `amount` milliseconds from the beginning.
+        /// The wall clock of `node` is off by `amount` milliseconds for the whole run.
         case offset
-        /// The clocks of `node` run `amount` parts in a million too fast, from the beginning.
+        /// The clocks of `node` run fast by `amount` parts per million for the whole run.
         case drift
-        /// The wall clock of `node` is set off by `amount` milliseconds, and back at the end.
+        /// The wall clock of `node` is stepped by `amount` milliseconds, and stepped back at the end.
         case jump
-        /// Somebody sends packets again that he recorded, and rubbish; `amount` a second.
+        /// Replayed and malformed messages are injected, `amount` per second.
         case babble
-        /// Clients on the machine of `node` reach nobody, though nodes reach each other; `amount` 1: no client does.
+        /// The clients on `node` cannot reach any node, although the nodes reach each other. If `amount` is 1, this
+        /// affects all clients.
         case silence
         /// `node` stops and restarts with a disk that is 31 days old, while the others stay current.
         case oldDisk
         /// All nodes stop, and restart 31 days later by their wall clocks.
         case outage
 
-        /// Whether clients and checks have to do with it: views, leases or times are not what they should be.
+        /// Whether the fault is harmless enough that the cluster still counts as healthy for the checks.
         var isQuiet: Bool {
             switch self {
             case .duplicate, .drift, .flip, .babble: true
@@ -54,7 +55,7 @@ package struct ClusterFault: Hashable, Sendable {
     }
 
     package var kind: Kind
-    /// Milliseconds from the beginning.
+    /// Milliseconds since the start of the run.
     package var at: Int64
     package var length: Int64
     package var node = 0
@@ -72,7 +73,7 @@ package struct ClusterFault: Hashable, Sendable {
         self.amount = amount
     }
 
-    /// `cut@20000+5000:1,2,0`: kind, beginning, length, node, other node, amount.
+    /// The text form, such as `cut@20000+5000:1,2,0`: kind, start, length, node, other node and amount.
     package var text: String { "\(kind.rawValue)@\(at)+\(length):\(node),\(other),\(amount)" }
 
     package init?(text: String) {

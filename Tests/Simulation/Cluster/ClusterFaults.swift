@@ -4,7 +4,7 @@ import RegistryStore
 import Replication
 
 extension ClusterWorld {
-    /// Applies what holds from the beginning.
+    /// Applies a clock fault that lasts for the whole run.
     func set(_ fault: ClusterFault) {
         let node = nodes[fault.node]
         if fault.kind == .drift {
@@ -153,7 +153,7 @@ extension ClusterWorld {
         noteTombstonesExpired(before: now)
     }
 
-    /// A machine takes those with it who run there.
+    /// Stops the clients on a failed machine.
     private func stopClients(of node: ClusterNode) {
         for index in clients.indices where clients[index].location == node.number && clients[index].isOn {
             clients[index].stop(at: now)
@@ -169,10 +169,9 @@ extension ClusterWorld {
         heap.insert(.left(node: node.number, boot: process.boot), at: now + 6_000_000)
     }
 
-    // MARK: Strangers
+    // MARK: Replayed and malformed messages
 
-    /// An operation that went with the last process that knew of it is as good as a new one when somebody sends it
-    /// again.
+    /// A replayed operation that was lost with the last process that had it counts as a new one.
     private func noteRevived(_ operations: [RemoteOperation], at node: ClusterNode) {
         guard let registry = node.running?.registry else { return }
         let context = registry.context()
@@ -183,7 +182,7 @@ extension ClusterWorld {
         if isNews { books.noteRevived(at: now) }
     }
 
-    /// Sends something recorded, or rubbish.
+    /// Injects a recorded or malformed message.
     func babble(_ place: Int) {
         guard active.contains(place) else { return }
         heap.insert(.babble(place), at: now + 1_000_000 / max(1, scenario.faults[place].amount))
@@ -192,14 +191,15 @@ extension ClusterWorld {
             var bytes: [UInt8] = [0xd0, 0x10, UInt8(networkRandom.below(12))] + networkRandom.octets(upTo: 60)
             if networkRandom.oneIn(4) { bytes[1] = UInt8(networkRandom.below(256)) }
             let node = nodes[networkRandom.below(nodes.count)]
-            // What can be read would be a part of the truth.
+            // Send it only if it is malformed, because a valid frame would change the expected state.
             if (try? Frame(decoding: bytes)) == nil { give(.message(bytes), to: node) }
             return
         }
         guard !network.recorded.isEmpty else { return }
         let old = network.recorded[networkRandom.below(network.recorded.count)]
         switch try? Frame(decoding: old.bytes).body {
-        // Clocks in old digests are lies that nothing but the key protects from.
+        // Skip digests: their old timestamps would distort the skew estimate, and only encryption protects against
+        // that.
         case .digest?: return
         case .delta(let operations)?: noteRevived(operations, at: nodes[old.to])
         default: break

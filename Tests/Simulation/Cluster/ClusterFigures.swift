@@ -1,6 +1,6 @@
 import Replication
 
-/// What runs came to; of several runs the sums, and the worst of each bound.
+/// The statistics of a run. For several runs, counts are summed and the worst case of each limit is retained.
 package struct ClusterFigures: Sendable {
     package var runs = 0
     package var virtualSeconds: Int64 = 0
@@ -24,32 +24,32 @@ package struct ClusterFigures: Sendable {
     package var lateKeys = 0
     package var adopted = 0
     package var endedAsSteward = 0
-    /// Runs with preservation, leases that were kept by it, and ends of leases that were looked at for it.
+    /// Runs with preservation, leases preserved, and expiries checked against the preservation rules.
     package var preservingRuns = 0
     package var preserved = 0
     package var keepingChecks = 0
     package var stickChecks = 0
-    /// Times that a node did not know a client that had been acknowledged before.
+    /// Times that a node did not know a previously acknowledged client.
     package var lostRegistrations = 0
     /// Writes that the APIs acknowledged to writers, and reads that checked them.
     package var acknowledgedWrites = 0
     package var writeChecks = 0
     package var faults: [ClusterFault.Kind: Int] = [:]
-    // The worst of all runs.
+    // The worst cases across all runs.
     package var healMilliseconds: Int64 = 0
     package var convergenceMilliseconds: Int64 = 0
     package var staleMilliseconds: Int64 = 0
     package var readyMilliseconds: Int64 = 0
     package var queuedMax = 0
     package var gapsMax = 0
-    /// From the making of operations to their arrival, by upper bounds of `delayBounds`, and beyond.
+    /// A histogram of replication delays, with the buckets of `delayBounds` plus an overflow bucket.
     package var delays = [Int](repeating: 0, count: delayBounds.count + 1)
 
     package static let delayBounds: [Int64] = [10, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000]
 
     package init() {}
 
-    /// Takes in what the processes counted at last.
+    /// Collects the final counters of all processes.
     mutating func finish(_ world: ClusterWorld) {
         runs = 1
         preservingRuns = world.scenario.preservation > 0 ? 1 : 0
@@ -95,7 +95,7 @@ package struct ClusterFigures: Sendable {
         [\.healMilliseconds, \.convergenceMilliseconds, \.staleMilliseconds, \.readyMilliseconds]
     }
 
-    /// The least bound that covers a share of the arrivals, in milliseconds; nil beyond the last.
+    /// Returns the upper bound in milliseconds of the bucket that contains a quantile, or nil for the overflow bucket.
     private func delay(share: Double) -> Int64? {
         let wanted = Double(delays.reduce(0, +)) * share
         var sum = 0

@@ -1,29 +1,29 @@
 import RegistryStore
 import Replication
 
-/// What the preservation of one process is to do, by records of its own. Times in monotonic milliseconds of its
+/// An independent model of what one process's lease preservation should do. Times are monotonic milliseconds on that
 /// machine.
 struct ClusterKeeping {
-    /// Entries that leases ended for since the last tick began.
+    /// The entries whose leases expired since the last tick began.
     var ended: [Entry] = []
-    /// The leases that the process counted before the tick, and those of them that were over.
+    /// The leases that the process owned before the tick, and those of them that were overdue.
     private(set) var own: Set<LeaseID> = []
     private(set) var over: Set<LeaseID> = []
-    /// Since when a lease is over that is not ended.
+    /// Since when each unexpired lease has been overdue.
     private var overdue: [LeaseID: Int64] = [:]
-    /// When own leases came to be over, each once.
+    /// When owned leases became overdue, each counted once.
     private var lapses: [Int64] = []
-    /// Whether own leases are kept now, and since when that may be at the earliest.
+    /// Whether owned leases must be preserved now, and the earliest time that preservation can have begun.
     private(set) var isPaused = false
     private(set) var pausedSince: Int64?
     private var peers: Set<String> = []
     private var gone: [String: Int64] = [:]
-    /// Since when leases of absent homes are kept, and how many members there were.
+    /// When preservation of absent owners' leases began, and the member count before that.
     private(set) var orphans: (since: Int64, members: Int)?
-    /// When instances of a service were ended.
+    /// The expiry times of each service's instances.
     private var ends: [String: [Int64]] = [:]
 
-    /// Milliseconds by which two views of one moment may differ.
+    /// The tolerance for comparing timestamps, in milliseconds.
     static let slack: Int64 = 100
 
     mutating func beforeTick(_ registry: Registry) {
@@ -33,10 +33,12 @@ struct ClusterKeeping {
         ended = []
     }
 
+    /// Updates the model after a tick.
+    ///
     /// - Parameters:
-    ///   - stillOver: own leases that are over after the tick.
-    ///   - gone: those that were over before and have ended, also where no entry hung on them. Others were given time
-    ///     instead, and have not lapsed.
+    ///   - stillOver: The owned leases that are overdue after the tick.
+    ///   - gone: The overdue leases that expired, including those without entries. Any others were extended and do not
+    ///     count as lapsed.
     mutating func afterTick(stillOver: Set<LeaseID>, gone: Set<LeaseID>, _ rules: Preservation, now: Int64) {
         for id in over.intersection(stillOver.union(gone)).sorted() where overdue[id] == nil {
             overdue[id] = now
@@ -51,9 +53,9 @@ struct ClusterKeeping {
         overdue = overdue.filter { stillOver.contains($0.key) }
     }
 
-    /// Notes that instances of a service ended.
+    /// Records that instances of a service expired.
     ///
-    /// - Returns: how many others have within the window.
+    /// - Returns: How many others expired within the window.
     mutating func noteEnds(of service: String, _ count: Int, _ rules: Preservation, now: Int64) -> Int {
         let recent = (ends[service] ?? []).filter { now - $0 < rules.window - Self.slack }
         ends[service] = recent + [Int64](repeating: now, count: count)
@@ -77,17 +79,18 @@ struct ClusterKeeping {
 }
 
 extension ClusterWorld {
-    /// How long what is over may be preserved, in microseconds: the pause, then one lease of a service in each window.
+    /// The longest that an overdue lease can be preserved, in microseconds: the maximum preservation time, then one
+    /// window per lease.
     var preservedBound: Int64 {
         guard let rules = scenario.rules else { return 0 }
         let leases = Int64(clients.count { $0.isLeased })
         return (rules.max + rules.window * (leases + 2) + 2_000) * 1_000
     }
 
-    /// Whether nobody has ended anything lately: with preservation that goes on for long.
+    /// Whether expiries have stopped and had time to spread. With preservation they can continue for a long time.
     var isToldOfEnds: Bool { scenario.preservation == 0 || now - books.lastMade > bound + 1_000_000 }
 
-    /// After a tick: what ended was allowed to, and what is over and stays is known to be preserved.
+    /// Checks after a tick that every expiry was allowed and every remaining overdue lease is marked as preserved.
     func checkKeeping(of node: ClusterNode, _ process: ClusterProcess, _ rules: Preservation) {
         let registry = process.registry
         let time = node.moment.monotonic
@@ -148,7 +151,8 @@ extension ClusterWorld {
         }
     }
 
-    /// Whether what has ended for its owner may be there for good: the last of a service, whose home preserves leases.
+    /// Returns whether a stopped client's entry may remain indefinitely, as the last of its service on a node that is
+    /// preserving leases.
     func mayStay(_ key: [UInt8]) -> Bool {
         guard let rules = scenario.rules else { return false }
         for node in nodes {
@@ -164,7 +168,7 @@ extension ClusterWorld {
         return false
     }
 
-    /// A lease that a node counts, and that it has acknowledged a heartbeat for within its length, is not over there.
+    /// Checks that an owner does not mark a lease as overdue within one lease duration of acknowledging a heartbeat.
     func checkMarks(of client: ClusterClient, _ live: [(node: ClusterNode, process: ClusterProcess)]) {
         guard scenario.preservation > 0 else { return }
         for (node, process) in live {

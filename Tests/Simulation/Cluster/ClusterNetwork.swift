@@ -3,16 +3,16 @@ import Memberlist
 import RegdnsTestKit
 import Replication
 
-/// What lies between the nodes.
+/// The state of the simulated network.
 struct ClusterNetwork {
-    /// How many cuts are between two nodes.
+    /// The number of active faults that cut each direction.
     private var cuts: [Direction: Int] = [:]
-    /// Milliseconds more than usual.
+    /// The extra latency in milliseconds.
     private var slow: [Direction: Int64] = [:]
     var lossPercent = 0
     var duplicatePercent = 0
     var flipPercent = 0
-    /// Messages that went over the wire, for somebody who sends them again.
+    /// Recent messages, recorded for replay.
     private(set) var recorded: [(to: Int, bytes: [UInt8])] = []
     var isRecording = false
 
@@ -42,7 +42,7 @@ struct ClusterNetwork {
     }
 }
 
-/// A stream of the membership: a question and an answer.
+/// A membership stream with one request and one response.
 struct ClusterStream {
     let from: Int
     let boot: Int
@@ -56,9 +56,9 @@ struct ClusterStream {
 extension ClusterWorld {
     private func happens(_ percent: Int) -> Bool { percent > 0 && networkRandom.below(100) < percent }
 
-    /// Microseconds from one node to another: log-normal.
+    /// Returns a log-normally distributed one-way latency in microseconds.
     func latency(_ from: Int, _ to: Int) -> Int64 {
-        // The sum of four even numbers is near enough to a normal one: mean 2, variance 1/3.
+        // The sum of four uniform numbers is approximately normal, with mean 2 and variance 1/3.
         var sum = 0.0
         for _ in 0..<4 { sum += Double(networkRandom.below(1_024)) / 1_024 }
         let deviation = Double(scenario.jitter) / 100 * (sum - 2) * 1.732
@@ -67,7 +67,7 @@ extension ClusterWorld {
         return max(20, Int64(Double(scenario.latency) * factor)) + network.delay(from, to) * 1_000
     }
 
-    /// How long a stream's bytes take, losses included.
+    /// Returns the latency on a stream, including retransmissions.
     func streamLatency(_ from: Int, _ to: Int) -> Int64 {
         var time = latency(from, to)
         while happens(network.lossPercent) { time += 200_000 }
@@ -124,7 +124,7 @@ extension ClusterWorld {
         }
     }
 
-    // MARK: Streams of the membership
+    // MARK: Membership streams
 
     func open(
         _ message: StreamMessage, ping: Ping?, dial: UInt64, from node: ClusterNode, to address: GossipAddress,
@@ -153,7 +153,7 @@ extension ClusterWorld {
         heap.insert(.reply(stream: stream, bytes), at: now + streamLatency(open.to, open.from))
     }
 
-    /// Whether bytes of a stream pass now; if not they come again later.
+    /// Returns whether stream data can pass in both directions. If not, it is retransmitted later.
     func passes(_ a: Int, _ b: Int) -> Bool { !network.isCut(a, b) && !network.isCut(b, a) }
 
     static let retransmit: Int64 = 300_000
@@ -193,7 +193,7 @@ extension ClusterWorld {
         finish(id, with: (try? decoder.append(bytes)) ?? nil)
     }
 
-    /// Tells the dialler how its stream ended.
+    /// Reports the result of a stream to the node that opened it.
     func finish(_ id: UInt64, with answer: StreamMessage?) {
         guard let stream = streams[id] else { return }
         let node = nodes[stream.from]

@@ -5,32 +5,32 @@ import RegistryStore
 import Replication
 import Synchronization
 
-/// A machine of the simulated cluster: its clocks, its disk, and the process on it.
+/// A simulated machine with its clocks, disk and process.
 final class ClusterNode {
     let number: Int
     let name: String
     let address: GossipAddress
     let clock = VirtualClock()
     let registryClock: RegistryClock
-    /// Parts in a million that the clocks run too fast.
+    /// How fast the clocks run, in parts per million above nominal.
     var drift: Int64 = 0
     var process: ClusterProcess?
     var boots = 0
     var disk = ClusterDisk()
     var isPaused = false
     var hasMissedTick = false
-    /// When the process last went on after a pause, in microseconds.
+    /// When the process last resumed from a pause, in microseconds.
     var resumedAt: Int64 = 0
-    /// What has come while the process stood still.
+    /// The input that arrived while the process was paused.
     var inbox: [ClusterHappening] = []
-    /// Ticks come up to so many milliseconds late.
+    /// The maximum tick delay in milliseconds.
     var late: Int64 = 0
     var isLeaving = false
-    /// The fault that the process last fell to, by its place.
+    /// The index of the last fault that stopped or paused the process.
     var trouble: Int?
-    /// What a stopped process has kept.
+    /// The persisted state of a stopped process.
     var kept: KeptContent?
-    /// Processes that ended without a word.
+    /// The boot numbers of the processes that crashed.
     var crashedBoots: Set<Int> = []
 
     init(number: Int) {
@@ -40,44 +40,44 @@ final class ClusterNode {
         registryClock = clock.registryClock
     }
 
-    /// The clocks' time.
+    /// The time on this machine's clocks.
     var moment: Moment {
         Moment(monotonic: registryClock.monotonicMilliseconds(), unix: registryClock.unixMilliseconds())
     }
 
-    /// Sets the clocks to what they show at a time of the world, in microseconds.
+    /// Advances the clocks to match a simulation time in microseconds.
     func setClock(_ now: Int64) {
         let local = 1_000_000 + (now + now / 1_000 * drift / 1_000) / 1_000
         if local > clock.now { clock.advance(milliseconds: local - clock.now) }
     }
 
-    /// The process, when it runs and does not stand still.
+    /// The process, if it exists and is not paused.
     var running: ClusterProcess? { isPaused ? nil : process }
 }
 
-/// A process of regdns without its sockets.
+/// A regdns process without sockets.
 final class ClusterProcess {
-    /// The membership with its codec.
+    /// The membership core and its codec.
     var member: SimulatedNode
     var replicator: Replicator
     let registry: Registry
     let observer: ClusterObserver
     /// Nil unless the scenario uses the APIs.
     var apis: ClusterAPIServer?
-    /// Which process of the machine it is, from 1.
+    /// The boot number on its machine, starting at 1.
     let boot: Int
     let origin: UInt64
     var peers: [String] = []
     var wake: Milliseconds?
-    /// When it was started and became ready, in microseconds.
+    /// When it started and became ready, in microseconds.
     let startedAt: Int64
     var readyAt: Int64?
-    /// What others had when they, asked by this node, first gave it, while it was not ready.
+    /// Each peer's causal context when it first served this node during bootstrap.
     private(set) var snapshots: [(node: String, boot: Int, context: CausalContext)] = []
     var fencedAt: Int64?
     /// When an entry was last removed here by the expiry of a later write that this process never received.
     var supersededAt: [[UInt8]: Int64] = [:]
-    /// What its preservation is to do.
+    /// The model that checks its lease preservation.
     var keeping = ClusterKeeping()
 
     init(
@@ -95,7 +95,7 @@ final class ClusterProcess {
 
     var isReady: Bool { replicator.phase == .ready }
 
-    /// Notes what another process has when it first begins to give it to this one.
+    /// Records a peer's causal context when it first serves this process during bootstrap.
     func note(_ process: ClusterProcess, of other: ClusterNode) {
         guard readyAt == nil else { return }
         if let place = snapshots.firstIndex(where: { $0.node == other.name }) {
@@ -107,7 +107,7 @@ final class ClusterProcess {
 
     var isFenced: Bool { if case .fence = replicator.clockVerdict { true } else { false } }
 
-    /// Whether the DNS would answer with an entry.
+    /// Returns whether the DNS server would resolve the entry.
     func answers(_ key: [UInt8], now: Int64) -> Bool {
         guard let entry = registry.entry(namespace: .default, key: key) else { return false }
         guard entry.lease != nil else { return true }
@@ -116,7 +116,7 @@ final class ClusterProcess {
     }
 }
 
-/// Keeps what a registry did until somebody looks.
+/// Buffers a registry's changes until the simulator drains them.
 final class ClusterObserver: RegistryObserver {
     private let batches = Mutex<[ChangeBatch]>([])
 
@@ -133,7 +133,7 @@ final class ClusterObserver: RegistryObserver {
     }
 }
 
-/// What a node's data directory holds.
+/// A simulated data directory.
 struct ClusterDisk {
     private struct Row {
         var entry: KeptEntry?
@@ -145,10 +145,10 @@ struct ClusterDisk {
     private var origins: [UInt64: KeptOrigin] = [:]
     private var repeatedWrites: [EntryKey: UInt64] = [:]
     private var clock: KeptClock?
-    /// Written and perhaps not on the disk yet, by the time.
+    /// The writes that are not yet synced, oldest first.
     private var waiting: [(at: Int64, group: KeptGroup)] = []
 
-    /// Microseconds after which what was written is on the disk.
+    /// The microseconds until a write is synced.
     static let syncPause: Int64 = 1_000_000
 
     mutating func write(_ group: KeptGroup, now: Int64) {
@@ -195,7 +195,7 @@ struct ClusterDisk {
         return Row(tombstone: kept)
     }
 
-    /// What is read after the process has ended; with the loss of power what was written last is gone.
+    /// Returns what a restarted process reads. After a power loss, unsynced writes are gone.
     mutating func read(losesPower: Bool, now: Int64) -> KeptContent {
         sync(before: losesPower ? now - Self.syncPause : .max)
         waiting = []

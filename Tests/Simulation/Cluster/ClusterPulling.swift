@@ -3,11 +3,11 @@ import RegdnsTestKit
 import RegistryStore
 import Replication
 
-/// A stream by which one node takes over what another has, page by page.
+/// A simulated sync stream, transferred page by page.
 struct ClusterPull {
-    /// The replicator's number for it.
+    /// The replicator's ID for the pull.
     let id: UInt64
-    /// Who asks, and whom.
+    /// The requesting node, its boot number, and the serving node.
     let to: Int
     let boot: Int
     let from: Int
@@ -15,14 +15,14 @@ struct ClusterPull {
     var session: SyncSession
     var source: SyncSource?
     var sourceBoot = 0
-    /// When something last came, in microseconds.
+    /// When data last arrived, in microseconds.
     var since: Int64
 }
 
 extension ClusterWorld {
-    /// Streams that a node serves at a time.
+    /// The maximum number of streams that a node serves concurrently.
     private static let servedMax = 4
-    /// Microseconds without a byte after which a stream is given up.
+    /// The microseconds without data after which a stream times out.
     private static let stallAfter: Int64 = 10_000_000
 
     func beginPull(_ id: UInt64, at node: ClusterNode, from name: String, isRepair: Bool) {
@@ -30,7 +30,7 @@ extension ClusterWorld {
         lastStream += 1
         let session = process.registry.beginSession(isRepair: isRepair)
         guard let source = nodes.first(where: { $0.name == name }) else {
-            // A name that a flipped bit has made.
+            // The name does not exist, because a flipped bit produced it.
             pulls[lastStream] = ClusterPull(
                 id: id, to: node.number, boot: process.boot, from: node.number, isRepair: isRepair, session: session,
                 since: now)
@@ -48,7 +48,7 @@ extension ClusterWorld {
         if bug == .pullPretended { heap.insert(.pullEnds(pull: lastStream, .complete), at: now + 1) }
     }
 
-    /// A context as it travels in a question.
+    /// Converts a causal context to the form sent in a want.
     private static func rows(of context: CausalContext) -> [SyncOrigin] {
         context.sorted.map { SyncOrigin(origin: $0.origin, head: $0.known.head, gaps: $0.known.gaps, floor: 0) }
     }
@@ -98,7 +98,7 @@ extension ClusterWorld {
         let bytes = Frame(.page(session: id, changed)).encoded()
         figures.pages += 1
         if case .reset = page.opening { figures.resets += 1 }
-        // A hundred megabits a second.
+        // The bandwidth is 100 Mbit/s.
         let time = streamLatency(pull.from, pull.to) + Int64(bytes.count * 8 / 100)
         heap.insert(.page(pull: id, bytes), at: now + time)
     }
@@ -162,7 +162,7 @@ extension ClusterWorld {
         lookAtPhase(of: node)
     }
 
-    /// The process of a node has ended: streams to it are forgotten, streams from it are closed.
+    /// Handles the exit of a node's process: drops its own pulls and fails those that it was serving.
     func breakPulls(of number: Int) {
         for (id, pull) in pulls.sorted(by: { $0.key < $1.key }) {
             if pull.to == number {

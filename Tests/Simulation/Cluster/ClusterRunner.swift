@@ -1,4 +1,4 @@
-/// What a run came to.
+/// The result of a simulation run.
 package struct ClusterResult: Sendable {
     package let scenario: ClusterScenario
     package let violation: ClusterViolation?
@@ -15,9 +15,9 @@ package enum ClusterRunner {
         return ClusterResult(scenario: scenario, violation: violation, figures: world.figures, trace: world.trace)
     }
 
-    /// Runs the seeds from one on, on some threads, each world on one of them.
+    /// Runs the seeds on several threads, each world on a single one.
     ///
-    /// - Returns: the sum of all figures, and what failed, by seed.
+    /// - Returns: The combined statistics, and the failed runs sorted by seed.
     package static func run(
         seeds: Range<UInt64>, threads: Int
     ) async throws -> (figures: ClusterFigures, failed: [ClusterResult]) {
@@ -45,7 +45,7 @@ package enum ClusterRunner {
     }
 }
 
-/// Makes a scenario that fails as small as it can be.
+/// Minimises a failing scenario.
 package struct ClusterShrinker {
     private let fails: (ClusterScenario) async throws -> ClusterViolation?
     private let invariant: ClusterViolation.Invariant
@@ -54,7 +54,7 @@ package struct ClusterShrinker {
     package private(set) var runs = 0
     private let runsMax: Int
 
-    /// - Parameter runsMax: scenarios tried at most.
+    /// - Parameter runsMax: The maximum number of scenarios to try.
     package init(
         _ scenario: ClusterScenario, _ violation: ClusterViolation, runsMax: Int = 150,
         fails: @escaping (ClusterScenario) async throws -> ClusterViolation?
@@ -66,7 +66,8 @@ package struct ClusterShrinker {
         self.fails = fails
     }
 
-    /// Drops kinds of faults, single ones, nodes, time, and what else is there, as long as the same invariant breaks.
+    /// Removes fault kinds, single faults, nodes, time and other features for as long as the same invariant is
+    /// violated.
     package mutating func shrink() async throws {
         var hasShrunk = true
         while hasShrunk, runs < runsMax {
@@ -95,7 +96,9 @@ package struct ClusterShrinker {
         [\.renewing, \.putting, \.permanent, \.granted, \.contested, \.writers]
     }
 
-    /// - Returns: whether the changed scenario fails in the same way; then it is the one to go on with.
+    /// Tries a smaller scenario, and adopts it if it violates the same invariant.
+    ///
+    /// - Returns: Whether it was adopted.
     private mutating func attempt(_ change: (inout ClusterScenario) -> Void) async throws -> Bool {
         var smaller = scenario
         change(&smaller)

@@ -2,7 +2,7 @@ package import Memberlist
 import RegdnsTestKit
 package import Replication
 
-/// Everything that a run follows from. `draw` makes one of a seed, `text` writes it down to be replayed.
+/// The complete input of a run. `draw` generates one from a seed, and `text` serialises it for replay.
 package struct ClusterScenario: Hashable, Sendable {
     package enum Timing: String, CaseIterable, Sendable {
         case lan, fast, local
@@ -23,45 +23,46 @@ package struct ClusterScenario: Hashable, Sendable {
     package var isSealed = false
     /// Milliseconds between ticks.
     package var tick: Int64 = 100
-    /// Microseconds that half of the packets take less than, one way.
+    /// The median one-way latency in microseconds.
     package var latency: Int64 = 500
-    /// How unequal these times are: standard deviation of their logarithm, in hundredths.
+    /// The standard deviation of the latency's logarithm, in hundredths.
     package var jitter: Int64 = 50
-    /// Milliseconds with everything well in the beginning, and with faults.
+    /// The durations of the fault-free start and of the fault phase, in milliseconds.
     package var warmUp: Int64 = 8_000
     package var chaos: Int64 = 60_000
-    /// Seconds that removals are remembered.
+    /// The tombstone retention time in seconds.
     package var tombstones: Int64 = 86_400
-    /// Whether nodes keep what they have.
+    /// Whether nodes persist their state.
     package var hasDisk = true
-    /// Operations of a page of a stream.
+    /// The number of operations per sync page.
     package var page = 64
-    /// Bound of the octets that wait to be announced, and of those announced in a second.
+    /// The announcement queue limit in bytes, and the announcement rate limit in bytes per second.
     package var queue = 8 << 20
     package var rate = 65_536
-    /// Clients with an instance each, by how they renew it: by heartbeats, by equal puts.
+    /// The numbers of clients with one instance that renew by heartbeat, and by repeating the put.
     package var renewing = 4
     package var putting = 3
-    /// Keys without lease; granted leases with three keys each; keys that everybody writes.
+    /// The numbers of keys without a lease, granted leases with three keys each, and keys written concurrently at
+    /// several nodes.
     package var permanent = 3
     package var granted = 1
     package var contested = 1
     /// Clients that each write one resource through one API at random nodes. With any of them, the clients above use
     /// the APIs too.
     package var writers = 0
-    /// Length of the leases.
+    /// The lease duration in milliseconds.
     package var lease: Int64 = 9_000
-    /// What clients do beside heartbeats, in a minute.
+    /// The number of client actions per minute, excluding heartbeats.
     package var actions = 60
-    /// Milliseconds of the window of preservation; 0: leases that are over end.
+    /// The preservation window in milliseconds. 0 turns preservation off.
     package var preservation: Int64 = 0
-    /// Milliseconds that leases are kept by it before they end one after the other.
+    /// The maximum preservation time in milliseconds, after which leases expire gradually.
     package var preservedMax: Int64 = 20_000
     package var faults: [ClusterFault] = []
 
     package init(seed: UInt64) { self.seed = seed }
 
-    /// When the faults are over.
+    /// When the fault phase ends.
     package var calmAt: Int64 { warmUp + chaos }
 
     /// Whether all clocks show the same time.
@@ -83,7 +84,7 @@ package struct ClusterScenario: Hashable, Sendable {
     /// Whether tombstones expire within a run. Permanent entries then have the same retention as leased ones.
     var hasShortRetention: Bool { tombstones < 1_000 }
 
-    /// The rules of preservation, when there is any. A few leases are many here.
+    /// The preservation rules, if enabled, with thresholds lowered for the small number of leases.
     package var rules: Preservation? {
         guard preservation > 0 else { return nil }
         var rules = Preservation()
@@ -94,9 +95,9 @@ package struct ClusterScenario: Hashable, Sendable {
         return rules
     }
 
-    // MARK: Drawing
+    // MARK: Generating
 
-    /// A scenario with a random part of all that can go wrong.
+    /// Generates a scenario with a random subset of the faults.
     package static func draw(seed: UInt64) -> ClusterScenario {
         var drawn = drawWithoutAPIs(seed: seed)
         var random = SeededRandom(seed: seed ^ 0xa915_01dd_15c5)
@@ -131,7 +132,7 @@ package struct ClusterScenario: Hashable, Sendable {
         drawn.lease = Int64([6_000, 9_000, 15_000][random.below(3)])
         drawn.actions = [10, 30, 60, 150][random.below(4)]
         if drawn.hasShortRetention {
-            // Removals are to be forgotten while something is wrong.
+            // Make tombstones expire while faults are active.
             drawn.chaos += 30_000
             drawn.actions = max(drawn.actions, 60)
         }
@@ -140,9 +141,11 @@ package struct ClusterScenario: Hashable, Sendable {
         return drawn
     }
 
-    /// In every second run leases are preserved. Drawn by itself: the rest of the scenario is as it would be otherwise,
-    /// but for the memory of removals. The quiet time is long then, and after a minute of it digests come every 10 s by
-    /// lot: too seldom for a node that takes half a minute without one for having been alone.
+    /// Enables preservation in half of the runs. It uses its own generator, so the rest of the scenario is unchanged
+    /// except for the tombstone retention.
+    ///
+    /// The retention must be long because the quiet phase is. After a quiet minute, digests go to a random peer only
+    /// every 10 s, and a node with a 30 s retention would wrongly conclude that it had been isolated.
     private mutating func drawPreservation() {
         var random = SeededRandom(seed: seed ^ 0x9e5e_4e_71)
         guard random.oneIn(2) else { return }
@@ -181,7 +184,7 @@ package struct ClusterScenario: Hashable, Sendable {
     private mutating func sortFaults() { faults.sort { ($0.at, $0.text) < ($1.at, $1.text) } }
 
     private mutating func drawFaults(_ random: inout SeededRandom) {
-        // One run in twelve has none at all: then the bounds of calm times are looked at from the first moment.
+        // One run in twelve has no faults, so the limits for a healthy cluster are checked from the start.
         guard !random.oneIn(12) else { return }
         // These three are drawn separately.
         let all = ClusterFault.Kind.allCases.filter { ![.silence, .oldDisk, .outage].contains($0) }
@@ -191,7 +194,7 @@ package struct ClusterScenario: Hashable, Sendable {
             switch kind {
             case .loss, .duplicate, .flip, .babble: drawWeather(kind, &random)
             case .gone:
-                // Two are left at least.
+                // Only larger clusters lose a node for good, so that enough remain.
                 if nodes > 3 { drawTrouble(kind, &random) }
             case .offset, .drift:
                 for node in 0..<nodes where random.oneIn(2) { drawClock(kind, of: node, &random) }
@@ -202,7 +205,7 @@ package struct ClusterScenario: Hashable, Sendable {
         sortFaults()
     }
 
-    /// What lasts for the whole time of faults.
+    /// Generates a network fault that lasts until the fault phase ends.
     private mutating func drawWeather(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
         var fault = ClusterFault(kind, at: 0, length: calmAt)
         switch kind {
@@ -221,14 +224,14 @@ package struct ClusterScenario: Hashable, Sendable {
         if kind == .drift {
             amount = Int64(random.below(1_001)) - 500
         } else {
-            // Mostly what a fence lets through.
+            // Usually below the skew at which writes are fenced.
             amount = random.oneIn(6) ? Int64(random.below(180_001)) - 90_000 : Int64(random.below(6_001)) - 3_000
         }
         faults.append(ClusterFault(kind, at: 0, length: calmAt, node: node, amount: amount))
     }
 
     private mutating func drawTrouble(_ kind: ClusterFault.Kind, _ random: inout SeededRandom) {
-        // Mostly within the time of removals: beyond it a node has to rejoin.
+        // Usually shorter than the tombstone retention, beyond which a node has to rejoin.
         let longest = hasShortRetention && !random.oneIn(4) ? tombstones * 500 : 30_000
         let length = Int64(100 + random.below(Int(random.oneIn(3) ? 3_000 : longest)))
         let at = warmUp + Int64(random.below(Int(chaos - min(length, chaos - 1_000))))
@@ -252,7 +255,7 @@ package struct ClusterScenario: Hashable, Sendable {
 // MARK: Text
 
 extension ClusterScenario {
-    /// One line that `init(text:)` reads.
+    /// A one-line form that `init(text:)` parses.
     package var text: String {
         var words = numbers.map { "\($0.name)=\(self[keyPath: $0.path])" }
         words += ["timing=\(timing.rawValue)", "serf=\(isSerf)", "sealed=\(isSealed)", "disk=\(hasDisk)"]
@@ -260,7 +263,7 @@ extension ClusterScenario {
         return "seed=\(seed) " + words.joined(separator: " ")
     }
 
-    /// - Returns: nil for what is no scenario.
+    /// Returns nil if the text is not a valid scenario.
     package init?(text: String) {
         self.init(seed: 0)
         for word in text.split(separator: " ") {
@@ -308,7 +311,7 @@ extension ClusterScenario {
 }
 
 extension Int {
-    /// For one kind of key path to all numbers.
+    /// Lets all numeric fields share one key path type.
     fileprivate var wide: Int64 {
         get { Int64(self) }
         set { self = Int(clamping: newValue) }

@@ -3,22 +3,22 @@ import RegdnsTestKit
 import RegistryStore
 import Replication
 
-/// What is looked at over time. Times in microseconds.
+/// The state of the periodic checks. Times are in microseconds.
 struct ClusterWatch {
-    /// Since when nothing is wrong and everybody sees everybody; nil while it is not so.
+    /// Since when no fault has been active and all nodes have seen each other, or nil if that is not the case now.
     var calmSince: Int64?
-    /// When nodes were last seen to be equal, and to differ.
+    /// When the nodes were last seen to be equal, and to differ.
     var equalAt: Int64 = 0
     var unequalAt: Int64 = 0
-    /// When a process last ended with all that it had.
+    /// When a process last lost all of its data.
     var lossAt: Int64 = .min / 2
     var isOver = false
     var samples = 0
 }
 
 extension ClusterWorld {
-    /// How long it may take until all have what happened: repair by two digests, two seconds, and the way through the
-    /// cluster.
+    /// The time limit for convergence in microseconds: two digest intervals, two seconds and propagation through the
+    /// cluster, doubled under packet loss.
     package var bound: Int64 {
         var diameter: Int64 = 1
         while 1 << diameter < nodes.count { diameter += 1 }
@@ -26,18 +26,18 @@ extension ClusterWorld {
         return (2_000 + 2 * Self.calmDigests + diameter * (200 + 4 * scenario.latency / 1_000)) * 1_000 * lossy
     }
 
-    /// Milliseconds between digests where something was going on within a minute.
+    /// The digest interval in milliseconds within a minute of the last change.
     private static let calmDigests: Int64 = 2_000
 
     private var lease: Int64 { scenario.lease * 1_000 }
 
-    /// A home that is gone is stood in for after so long.
+    /// The grace period for the leases of an absent owner.
     private var grace: Int64 { max(10_000_000, lease / 2) }
 
-    /// How long a stopped client's entry may be there: a home that came back counts anew once it has heard of it.
+    /// How long a stopped client's entry may remain. An owner that restarts resets the lease when it learns of it.
     private var staleBound: Int64 { lease + grace + 2 * bound + 2_000_000 + preservedBound }
 
-    /// How long the membership may take to be whole again.
+    /// How long the membership may take to recover.
     private static let healBound: Int64 = 60_000_000
 
     var live: [(node: ClusterNode, process: ClusterProcess)] {
@@ -107,7 +107,7 @@ extension ClusterWorld {
 
     private func checkPresence(of client: ClusterClient, _ live: [(node: ClusterNode, process: ClusterProcess)]) {
         guard now - client.lastAck < client.interval else { return }
-        // A crash may take one key of a granted lease with it and leave another: then its heartbeats go on.
+        // A crash can lose one key of a granted lease and spare another, in which case its heartbeats still succeed.
         guard client.kind != .granted || client.putAt > watch.lossAt else { return }
         if let calm = watch.calmSince, client.steadySince < .max {
             let since = max(calm, client.steadySince)
@@ -123,8 +123,8 @@ extension ClusterWorld {
                 }
             }
         }
-        // A client that stays with a node is there whatever happens elsewhere.
-        // With unequal clocks an end of a write made elsewhere may be later than what was written here.
+        // A client that always renews at one node must resolve there, whatever happens elsewhere. This needs equal
+        // clocks, or a remote expiry may be ordered after the local write.
         guard scenario.hasEqualClocks, client.stickSince < .max, now - client.stickSince > lease + 3_000_000 else {
             return
         }
@@ -146,16 +146,16 @@ extension ClusterWorld {
         }
     }
 
-    /// A lease does not end at a node that has acknowledged a heartbeat within it; nor at another one, where nothing
-    /// but processes fails: stewards wait longer.
+    /// Checks that a node does not expire a lease within one duration of acknowledging a heartbeat. If only processes
+    /// fail, no other node may either, because successors wait longer.
     func checkExpiry(of key: [UInt8], _ ended: Version?, by node: ClusterNode, _ process: ClusterProcess) {
-        // What was written meanwhile wins; the heartbeat may have been for that.
+        // Skip this if a newer write exists, because the heartbeat may have been for that one.
         guard let ended, !books.byKey[books.number(of: key)].contains(where: { $0.version > ended }) else { return }
         guard let client = clients.first(where: { $0.isOn && $0.isLeased && $0.keys.contains(key) }) else { return }
-        // Elsewhere a first heartbeat just before the end may come too late.
+        // A first heartbeat at another node may arrive too late if it is sent just before the expiry.
         let mindsOthers = hasSoundNetwork && client.steadySince < now - lease
         let last = client.acks.filter { $0.key == node.number || mindsOthers && isSteady($0.key) }.map(\.value).max()
-        // Clocks that run apart, and ticks.
+        // Allow for clock drift and the tick interval.
         guard let last, now - last < lease - 100_000, !process.isFenced else { return }
         fail(
             .absence,
@@ -170,8 +170,7 @@ extension ClusterWorld {
             && process.registry.operation(namespace: .default, key: key)?.version.kind == .delete
     }
 
-    /// A node that counts a lease, and has acknowledged a heartbeat within it, does not give it up to the expiry of the
-    /// same write by somebody else.
+    /// Checks that an owner that recently acknowledged a heartbeat does not accept a remote expiry of the same write.
     func checkGivenUp(_ change: Change, by node: ClusterNode, _ process: ClusterProcess) {
         guard let previous = change.previous, previous.version.origin == process.origin,
             previous.version.isOfSameWrite(as: change.version),
@@ -188,7 +187,7 @@ extension ClusterWorld {
         scenario.faults.allSatisfy { [.pause, .stop, .duplicate, .drift, .flip, .babble, .late].contains($0.kind) }
     }
 
-    /// Whether a node has not come back lately, which others have to hear first.
+    /// Returns whether a node has been running long enough since a restart or pause for its peers to know.
     private func isSteady(_ number: Int) -> Bool {
         let since = max(nodes[number].resumedAt, nodes[number].process?.startedAt ?? 0)
         return since == 0 || now - since > lease + grace + 10_000_000
@@ -218,7 +217,7 @@ extension ClusterWorld {
         }
     }
 
-    // MARK: Equality
+    // MARK: Convergence
 
     private func checkEquality(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         guard let first = live.first else { return }
@@ -229,7 +228,8 @@ extension ClusterWorld {
         }
         watch.unequalAt = now
         guard let calm = watch.calmSince else { return }
-        // An old message that comes again may tell of an operation that nobody had heard of, and that changes nothing.
+        // A replayed message can introduce an unknown operation that changes no entry, so also count from the last time
+        // of equality.
         let since = max(calm, books.lastMade, scenario.calmAt * 1_000, watch.equalAt)
         figures.convergenceMilliseconds = max(figures.convergenceMilliseconds, (now - since) / 1_000)
         guard now - since > bound else { return }
@@ -259,7 +259,7 @@ extension ClusterWorld {
         return "hashes alone"
     }
 
-    // MARK: Books
+    // MARK: Contexts and limits
 
     private func checkBooks(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         for (node, process) in live {
@@ -298,13 +298,13 @@ extension ClusterWorld {
         process.readyAt = now
         figures.readyMilliseconds = max(figures.readyMilliseconds, (now - process.startedAt) / 1_000)
         guard !process.peers.isEmpty else { return }
-        // Who began anew meanwhile may have lost what it had.
+        // A peer that restarted meanwhile may have lost its data.
         let isSame = process.snapshots.allSatisfy { asked in
             nodes.first { $0.name == asked.node }?.process.map { $0.boot == asked.boot } ?? true
         }
         guard isSame else { return }
         let own = process.registry.context()
-        // Of those that have gone since, nothing needs to be here.
+        // Peers that have since disappeared do not count.
         let present = process.snapshots.filter { process.peers.contains($0.node) }
         let covered = present.count { own.covers($0.context) }
         let isTried = process.replicator.counters.pullsFailed >= 5
@@ -316,7 +316,7 @@ extension ClusterWorld {
         }
     }
 
-    // MARK: The end
+    // MARK: Final checks
 
     private func checkEnd(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         checkBooks(live)
@@ -345,8 +345,8 @@ extension ClusterWorld {
         checkTruth(live)
     }
 
-    /// What is shown is the greatest version of all that were ever made, but for those that a crash took out of the
-    /// world before anybody had them. Removals that change nothing for anybody need not have come everywhere.
+    /// Checks that the final value has the highest version ever created, except for versions lost in a crash before
+    /// they were replicated. Removals with no effect need not have reached every node.
     private func checkLastWriter(of key: Int, _ shown: RemoteOperation?, _ contexts: [CausalContext]) {
         guard !books.late.contains(key) else { return }
         let lasting = books.byKey[key].filter { made in
@@ -383,7 +383,7 @@ extension ClusterWorld {
         }
     }
 
-    /// Who renews is there and who stopped is gone, everywhere.
+    /// Checks on all nodes that renewing clients resolve and stopped ones do not.
     private func checkTruth(_ live: [(node: ClusterNode, process: ClusterProcess)]) {
         for client in clients where client.isLeased {
             for key in client.keys where !books.late.contains(books.number(of: key)) {
@@ -418,7 +418,7 @@ extension ClusterWorld {
 }
 
 extension CausalContext {
-    /// Whether this one has every operation that another one has.
+    /// Returns whether this context contains every operation of another.
     func covers(_ other: CausalContext) -> Bool {
         other.origins.allSatisfy { origin, known in
             if completeHead(origin: origin) >= known.head { return true }

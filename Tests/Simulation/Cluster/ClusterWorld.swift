@@ -5,27 +5,27 @@ import RegdnsTestKit
 import RegistryStore
 import Replication
 
-/// What is to come in a simulated cluster.
+/// A scheduled event in the simulation.
 enum ClusterHappening {
-    /// The membership core of a process wants to be called.
+    /// The timer of a process's membership core fires.
     case wake(node: Int, boot: Int, at: Milliseconds)
-    /// A message that somebody made up.
+    /// An injected message arrives.
     case message(node: Int, boot: Int, [UInt8])
     case tick(node: Int, boot: Int)
     case packet(from: Int, to: Int, [UInt8])
-    /// A stream of the membership: the question, the answer, its end without one.
+    /// A membership stream's request, response or failure.
     case request(stream: UInt64, [UInt8])
     case reply(stream: UInt64, [UInt8])
     case streamFails(UInt64)
-    /// A pull: the question, a page, a word that ends it.
+    /// A pull's want, page or result.
     case want(pull: UInt64, [UInt8])
     case page(pull: UInt64, [UInt8])
     case pullEnds(pull: UInt64, PullOutcome)
-    /// Nothing has come for too long.
+    /// The stall timeout of a pull.
     case pullStalls(pull: UInt64, since: Int64)
     case fault(Int)
     case faultEnds(Int)
-    /// The time of a graceful leave is over.
+    /// A graceful leave has finished or timed out.
     case left(node: Int, boot: Int)
     case heartbeat(client: Int)
     case action
@@ -36,15 +36,15 @@ enum ClusterHappening {
     case flush
 }
 
-/// A simulated cluster: membership cores, replicators and registries on machines with clocks and disks of their own,
-/// over a network with faults, and clients who know the truth. Everything follows from the scenario.
+/// A simulated cluster: membership cores, replicators and registries on machines with their own clocks and disks, a
+/// faulty network, and clients that know the expected state. The scenario determines the whole run.
 package final class ClusterWorld {
     package let scenario: ClusterScenario
     let bug: ClusterBug?
     let hooks: ClusterHooks
     let layout: KeyLayout
     let limits: RegistryLimits
-    /// Microseconds from the beginning.
+    /// Microseconds since the start of the run.
     var now: Int64 = 0
     var heap = EventHeap<ClusterHappening>()
     var nodes: [ClusterNode] = []
@@ -53,19 +53,19 @@ package final class ClusterWorld {
     var streams: [UInt64: ClusterStream] = [:]
     var pulls: [UInt64: ClusterPull] = [:]
     var lastStream: UInt64 = 0
-    /// Faults at work, by their place in the scenario.
+    /// The indices of the active faults in the scenario.
     var active: Set<Int> = []
     var books: ClusterBooks
     var clients: [ClusterClient] = []
     var writers: [ClusterWriter] = []
     var watch = ClusterWatch()
     package var figures = ClusterFigures()
-    /// A digest of everything that was delivered.
+    /// A hash of everything that was delivered.
     package var trace: UInt64 { delivered.value }
     var delivered = FNV1a()
     var violation: ClusterViolation?
 
-    // One each, so that one more fault does not change what clients do.
+    // Separate generators, so that adding a fault does not change what clients do.
     var networkRandom: SeededRandom
     var coreRandom: SeededRandom
     var clientRandom: SeededRandom
@@ -99,11 +99,11 @@ package final class ClusterWorld {
         makeWriters()
     }
 
-    // MARK: One run
+    // MARK: Running
 
-    /// Runs to the end and checks everything on the way.
+    /// Runs the scenario to its end, checking the invariants.
     ///
-    /// - Returns: what is wrong, nil when nothing is.
+    /// - Returns: The first violation, if any.
     package func run() async -> ClusterViolation? {
         for (place, fault) in scenario.faults.enumerated() {
             if fault.kind == .offset || fault.kind == .drift {
@@ -134,7 +134,7 @@ package final class ClusterWorld {
         if violation == nil { violation = books.violation(invariant, now, text) }
     }
 
-    /// For who looks into a run.
+    /// Writes a line to the event log, if there is one.
     func tell(_ text: @autoclosure () -> String) { hooks.tell?("\(now / 1_000) \(text())") }
 
     func check(_ body: () throws(ClusterViolation) -> Void) {
@@ -175,7 +175,7 @@ package final class ClusterWorld {
 
     // MARK: Processes
 
-    /// Starts a process on a machine, with what an earlier one kept.
+    /// Starts a process on a machine, optionally from persisted state.
     func boot(_ node: ClusterNode, from content: KeptContent?) {
         node.boots += 1
         node.isPaused = false
@@ -219,7 +219,7 @@ package final class ClusterWorld {
         return GossipSecurity(keys: KeyRing([key])) ?? GossipSecurity()
     }
 
-    /// Ends the process of a machine. What it had under way ends with it.
+    /// Terminates a machine's process and everything it had in progress.
     func endProcess(_ node: ClusterNode, gracefully: Bool) {
         if gracefully { flush(node) }
         drain(node)
@@ -231,7 +231,7 @@ package final class ClusterWorld {
         breakPulls(of: node.number)
     }
 
-    /// Microseconds between writes of the journal to the disk.
+    /// The microseconds between journal writes.
     static let flushInterval: Int64 = 100_000
 
     func flush(_ node: ClusterNode) {
@@ -242,7 +242,7 @@ package final class ClusterWorld {
         }
     }
 
-    // MARK: Steps of a process
+    // MARK: Driving a process
 
     private func wake(_ node: ClusterNode, _ boot: Int, _ time: Milliseconds) {
         guard let process = node.running, process.boot == boot, process.wake == time else { return }
@@ -260,7 +260,7 @@ package final class ClusterWorld {
         step(node)
     }
 
-    /// What a tick brings, apart from its time.
+    /// Runs one tick of the replicator without scheduling the next.
     func step(_ node: ClusterNode) {
         guard let process = node.running else { return }
         if let rules = scenario.rules {
@@ -274,7 +274,7 @@ package final class ClusterWorld {
         lookAtPhase(of: node)
     }
 
-    /// Gives the membership an event, and does what it wants.
+    /// Feeds an event to the membership core and performs its effects.
     func give(_ event: CoreEvent, to node: ClusterNode) {
         guard let process = node.running else { return }
         node.setClock(now)
@@ -325,7 +325,7 @@ package final class ClusterWorld {
         give(.peers(heard), to: node)
     }
 
-    /// Gives the replicator an event, and does what it wants.
+    /// Feeds an event to the replicator and performs its effects.
     func give(_ event: ReplicatorEvent, to node: ClusterNode) {
         guard let process = node.running else { return }
         node.setClock(now)
@@ -352,7 +352,7 @@ package final class ClusterWorld {
     /// Whether a frame carries heartbeats.
     private static func isRenew(_ bytes: [UInt8]) -> Bool { bytes.count > 2 && bytes[2] == 4 }
 
-    /// Looks at what a registry did.
+    /// Checks and records the registry's changes since the last call.
     func drain(_ node: ClusterNode) {
         guard let process = node.process else { return }
         let batches = process.observer.take()

@@ -1,10 +1,10 @@
 import NIOCore
 import RegistryStore
 
-/// One event for watches: its bytes are made when the first watch wants them, and shared by all.
+/// A v3 watch event. It is encoded on first use, and the bytes are shared by all watches.
 final class WatchEvent {
     let change: Change
-    /// The store's.
+    /// The store revision of the change.
     let revision: Int64
     private var plain: ByteBuffer?
     private var withPrevious: ByteBuffer?
@@ -14,7 +14,7 @@ final class WatchEvent {
         self.revision = revision
     }
 
-    /// The event as field 11 of a response.
+    /// Returns the event encoded as field 11 (`events`) of a `WatchResponse`.
     func bytes(withPrevious wantsPrevious: Bool, _ context: V3Context) -> ByteBuffer {
         let hasPrevious = wantsPrevious && change.previous != nil
         if let made = hasPrevious ? withPrevious : plain { return made }
@@ -24,7 +24,7 @@ final class WatchEvent {
     }
 
     private func make(previous: WireKeyValue?, _ context: V3Context) -> ByteBuffer {
-        // A delete has nothing but the key and when it happened.
+        // A delete event has only the key and the revision.
         let keyValue =
             change.current.map { context.wireKeyValue($0) }
             ?? WireKeyValue(key: change.key, modRevision: context.keyspace.index(of: revision))
@@ -42,16 +42,18 @@ final class WatchEvent {
     }
 }
 
-/// Responses of a watch as bytes.
+/// Encodes `WatchResponse` messages.
 struct WatchResponses {
     let context: V3Context
-    /// A response that would be longer is cut: between revisions, or anywhere when the watch asked for fragments.
+    /// The size above which a response is split: between revisions, or between any events if the watch allows
+    /// fragments.
     static let bytesMax = 1_572_864
-    /// Clients take messages of 4 MiB and end the stream otherwise. What a new node takes over from the others comes as
-    /// one revision and may be longer: that is cut, too.
+    /// The size above which even a single revision is split. Clients end the stream on messages over 4 MiB, and a new
+    /// node's initial sync from its peers is one revision that can be larger.
     static let bytesOfOneRevisionMax = 4_000_000
 
-    /// Responses with events, in order, each with the revision that the watch has been told of when it has them all.
+    /// Encodes the events, in order, as one or more responses. Every header carries `revision`, the watch's position
+    /// after the last response.
     func events(_ events: [WatchEvent], id: Int64, interest: WatchInterest, revision: Int64) -> [ByteBuffer] {
         var responses: [ByteBuffer] = []
         var start = 0
@@ -88,7 +90,7 @@ struct WatchResponses {
         return buffer
     }
 
-    /// A response without events.
+    /// Encodes a response without events.
     func notice(
         id: Int64, revision: Int64, created: Bool = false, canceled: Bool = false, compactRevision: Int64 = 0,
         reason: String = ""

@@ -1,28 +1,29 @@
 import NIOCore
 import RegistryStore
 
-/// The watches of one event loop: reads the store's feed once for all of them.
+/// Serves the watches of one event loop, reading the store's change feed once for all of them.
 ///
-/// A watch is either *joined*, in the group of its interest, and has been told everything up to the hub's position; or
-/// it is *on its own*, kept by its stream, since it began in the past or the future or its stream took no more, and
-/// reads the feed from its own position until it can join. All of it happens on the event loop.
+/// A watch is either *synced* or *unsynced*, as in etcd. A synced watch is in the group for its `WatchInterest` and has
+/// received everything up to the hub's position. An unsynced watch started in the past or the future, or its stream
+/// stopped being writable. Its stream holds it, and it reads the feed from its own position until it can join a group.
+/// Everything runs on the event loop.
 final class WatchHub {
     let context: V3Context
     let responses: WatchResponses
-    /// Whether the store has to ring.
+    /// Whether the hub has watches and must be woken on changes.
     let need = HubNeed()
-    /// The revision of the store through which joined watches have been told.
+    /// The revision up to which synced watches have received events.
     private(set) var position: Int64
     private let loop: any EventLoop
     private let count: WatcherCount
     private var index = WatchIndex()
     private var watchers = 0
-    /// Streams with watches that begin in the future.
+    /// The streams with watches that start at a future revision.
     private var expecting: [ObjectIdentifier: WatchStream] = [:]
-    /// The last responses made for a watch on its own: many fall behind and come back together.
+    /// The last chunk built for an unsynced watch. It is cached because many watches fall behind and catch up together.
     private var lastChunk: Chunk?
 
-    /// Changes read from the feed at once.
+    /// The number of changes per read of the feed.
     static let changesPerRead = 256
 
     init(loop: any EventLoop, context: V3Context, count: WatcherCount) {
@@ -33,9 +34,9 @@ final class WatchHub {
         position = context.registry.revision
     }
 
-    // MARK: Watches come and go
+    // MARK: Adding and removing watches
 
-    /// Counts a watch in; false when there are too many.
+    /// Reserves a slot for a watch. Returns false if a watch limit is reached.
     func admit() -> Bool {
         let limit = context.configuration.watchersMax
         guard count.add(bound: limit) else { return false }
@@ -51,7 +52,7 @@ final class WatchHub {
         return true
     }
 
-    /// Counts watches out that have left.
+    /// Releases the slots of removed watches.
     func release(_ number: Int) {
         count.remove(number)
         context.keyspace.shared.v3Watches.release(number, for: context.namespace)
@@ -60,10 +61,10 @@ final class WatchHub {
         context.metrics.count { $0.watchers -= number }
     }
 
-    /// Takes a watch in that has been told all up to the hub's position.
+    /// Adds a watch to its group. It must have received everything up to the hub's position.
     func join(_ watcher: Watcher) { index.group(watcher.interest).insert(watcher) }
 
-    /// Takes a watch out of its group, if it is in one.
+    /// Removes a watch from its group, if it has one.
     func leave(_ watcher: Watcher) {
         guard let group = watcher.group else { return }
         group.remove(watcher)
@@ -73,21 +74,21 @@ final class WatchHub {
     func expect(_ stream: WatchStream) { expecting[ObjectIdentifier(stream)] = stream }
     func forget(_ stream: WatchStream) { expecting[ObjectIdentifier(stream)] = nil }
 
-    /// Has the node give a revision above one that is not its own.
+    /// Advances this node's revision past `foreign`, a revision that it did not issue.
     func move(above foreign: Int64) {
         _ = context.registry.revision(above: foreign, for: context.namespace)
         catchUp()
     }
 
-    // MARK: Joined watches
+    // MARK: Synced watches
 
-    /// The store has changed.
+    /// Called when the store has changed.
     func wake() {
         catchUp()
         for stream in Array(expecting.values) { stream.advance() }
     }
 
-    /// Tells joined watches everything that has happened until now.
+    /// Sends all changes so far to the synced watches.
     func catchUp() {
         lastChunk = nil
         guard !index.isEmpty else {
@@ -106,7 +107,7 @@ final class WatchHub {
         }
     }
 
-    /// More has happened than the feed keeps: every joined watch has missed some of it.
+    /// Unsyncs every watch, because the feed has dropped changes that the hub had not read.
     private func loseHistory() {
         var streams: [ObjectIdentifier: WatchStream] = [:]
         for watcher in index.all.flatMap(\.members) {
@@ -153,7 +154,7 @@ final class WatchHub {
         !change.isRenewal && change.namespace == context.namespace
     }
 
-    /// What one distribution does.
+    /// The streams to flush and the counts of one `distribute` call.
     private struct Pass {
         var streams: [WatchStream] = []
         var events = 0
@@ -164,7 +165,7 @@ final class WatchHub {
     private func send(_ group: WatchGroup, before: Int64, _ pass: inout Pass) {
         let events = group.events
         group.events = []
-        // Streams number their watches alike, so that few ids occur.
+        // Cache the responses by watch ID. Every stream numbers its watches from 0, so there are few distinct IDs.
         var made: [Int64: [ByteBuffer]] = [:]
         for watcher in group.members where watcher.group === group {
             guard watcher.stream.isWritable else {
@@ -182,21 +183,21 @@ final class WatchHub {
         }
     }
 
-    // MARK: Watches on their own
+    // MARK: Unsynced watches
 
-    /// Responses that bring a watch forward.
+    /// The responses that advance an unsynced watch through a part of the feed.
     struct Chunk {
         let interest: WatchInterest
         let id: Int64
-        /// The part of the feed that they tell.
+        /// The responses cover the revisions in `(after, through]`.
         let after: Int64
         let through: Int64
         let responses: [ByteBuffer]
         let events: Int
     }
 
-    /// The next part of the feed for a watch on its own whose position is before the hub's, not beyond the hub's; nil
-    /// when the feed does not go back so far.
+    /// Returns the next chunk for a watch that is behind the hub, up to the hub's position at most. Returns nil if the
+    /// feed no longer reaches back that far.
     func chunk(for watcher: Watcher) -> Chunk? {
         if let last = lastChunk, last.after == watcher.position, last.id == watcher.id,
             last.interest == watcher.interest
@@ -226,7 +227,7 @@ final class WatchHub {
         return chunk
     }
 
-    /// The first revision of the store that can be watched from.
+    /// The oldest revision that a watch can start from.
     var firstWatchable: Int64 {
         context.firstWatchable(feedCompacted: context.registry.counts().compactedRevision)
     }

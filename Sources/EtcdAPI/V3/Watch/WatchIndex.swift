@@ -1,21 +1,21 @@
 import RegistryStore
 
-/// Finds the groups that a key concerns without looking at all of them.
+/// Finds the watch groups that match a key without scanning all groups.
 ///
-/// Single keys and prefixes are looked up by hash, a prefix once for each length that occurs; ranges of other forms
-/// are few and tried one by one.
+/// Single keys and prefixes are found by hash, with one lookup per distinct prefix length. Other ranges are rare and
+/// are checked one by one.
 struct WatchIndex {
     private var groups: [WatchInterest: WatchGroup] = [:]
     private var keys: [[UInt8]: [WatchGroup]] = [:]
     private var prefixes: [[UInt8]: [WatchGroup]] = [:]
-    /// How many prefixes have each length, shortest first.
+    /// The number of prefixes of each length, shortest first.
     private var lengths: [(length: Int, count: Int)] = []
     private var others: [WatchGroup] = []
 
     var isEmpty: Bool { groups.isEmpty }
     var all: some Collection<WatchGroup> { groups.values }
 
-    /// The group of an interest, made when it is missing.
+    /// Returns the group for an interest, creating it if necessary.
     mutating func group(_ interest: WatchInterest) -> WatchGroup {
         if let group = groups[interest] { return group }
         let group = WatchGroup(interest: interest)
@@ -31,7 +31,7 @@ struct WatchIndex {
         return group
     }
 
-    /// Takes out a group that has no members any more.
+    /// Removes an empty group.
     mutating func remove(_ group: WatchGroup) {
         let interest = group.interest
         groups[interest] = nil

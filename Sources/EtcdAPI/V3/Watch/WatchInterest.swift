@@ -1,30 +1,30 @@
 import RegistryStore
 
-/// What a watch wants to be told. Watches with the same interest share the bytes of their events.
+/// The key range and options of a watch. Watches with equal interests share their encoded events.
 struct WatchInterest: Hashable {
     let keys: KeyRange
     var skipsPuts = false
     var skipsDeletes = false
     var withPrevious = false
-    /// Responses that are long may be cut within a revision.
+    /// Whether large responses may be split within a revision.
     var fragments = false
 
-    /// Whether a change of a key in the range is told.
+    /// Whether a change to a key in the range passes the watch's filters.
     func wants(_ change: Change) -> Bool { change.current == nil ? !skipsDeletes : !skipsPuts }
 }
 
-/// One watch of a stream; lives on its event loop.
+/// One watch of a stream. It is confined to the stream's event loop.
 final class Watcher {
     let id: Int64
     let interest: WatchInterest
     let wantsProgress: Bool
     let stream: WatchStream
-    /// The revision of the store through which the watch has been told; kept while it is on its own.
+    /// The revision up to which the watch has received events. Maintained only while the watch is unsynced.
     var position: Int64
-    /// The group it gets events with, and its place there; nil while it is on its own.
+    /// The watch's group, or nil while it is unsynced. `place` is its index in the group's members.
     var group: WatchGroup?
     var place = 0
-    /// Nothing was sent since progress was told last.
+    /// Whether no event was sent since the last progress tick.
     var isQuiet = true
 
     init(id: Int64, interest: WatchInterest, wantsProgress: Bool, stream: WatchStream, position: Int64) {
@@ -36,11 +36,11 @@ final class Watcher {
     }
 }
 
-/// The watches of a loop that have one interest and have been told all that the hub has read.
+/// The synced watches on one event loop that have the same interest.
 final class WatchGroup {
     let interest: WatchInterest
     private(set) var members: [Watcher] = []
-    /// What the present pass of the hub has for the members.
+    /// The events collected for the members during the hub's current pass.
     var events: [WatchEvent] = []
 
     init(interest: WatchInterest) { self.interest = interest }

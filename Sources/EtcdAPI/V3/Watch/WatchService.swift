@@ -2,10 +2,10 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// etcd's service `Watch`: one hub for each event loop that has watches, woken by the store.
+/// etcd's `Watch` service. It has one hub per event loop with watches, and wakes the hubs when the store changes.
 ///
-/// A hub reads each change once and hands it to all watches of its loop; the store only rings its bell, since what an
-/// observer does delays all writers.
+/// A hub reads each change once and distributes it to all watches on its loop. The observer only signals the hubs,
+/// because any work it does delays all writers.
 final class WatchService: RegistryObserver {
     private let context: V3Context
     private let doorbells = Mutex<[ObjectIdentifier: HubDoorbell]>([:])
@@ -16,7 +16,7 @@ final class WatchService: RegistryObserver {
         context.registry.addObserver(self, of: context.namespace)
     }
 
-    /// The hub of an event loop; to be called on it.
+    /// Returns the hub of an event loop. Must be called on that loop.
     func hub(on loop: any EventLoop) -> WatchHub {
         loop.preconditionInEventLoop()
         let known = doorbells.withLock { $0[ObjectIdentifier(loop)] }
@@ -34,7 +34,7 @@ final class WatchService: RegistryObserver {
     }
 }
 
-/// What wakes a hub: from any thread, at most one task of its loop under way.
+/// Wakes a hub from any thread, with at most one wake-up pending on its event loop.
 final class HubDoorbell: Sendable {
     let hub: NIOLoopBound<WatchHub>
     private let loop: any EventLoop
@@ -50,14 +50,14 @@ final class HubDoorbell: Sendable {
     func ring() {
         guard need.exists, !isRung.exchange(true, ordering: .acquiringAndReleasing) else { return }
         loop.execute {
-            // Before the hub reads: a change that comes after this rings again.
+            // Reset before the hub reads, so that any later change triggers another wake-up.
             self.isRung.store(false, ordering: .releasing)
             self.hub.value.wake()
         }
     }
 }
 
-/// Whether a hub has watches at all; written on its loop, read by writers of the store.
+/// Whether a hub has any watches. Written on the hub's event loop and read by the store's writers.
 final class HubNeed: Sendable {
     private let needed = Atomic(false)
 
@@ -65,11 +65,11 @@ final class HubNeed: Sendable {
     func set(_ value: Bool) { needed.store(value, ordering: .releasing) }
 }
 
-/// Watches of all streams together.
+/// The number of watches across all streams.
 final class WatcherCount: Sendable {
     private let count = Atomic(0)
 
-    /// Counts one more unless that would pass the bound.
+    /// Increments the count. Returns false, without incrementing, if it would exceed `bound`.
     func add(bound: Int) -> Bool {
         if count.add(1, ordering: .relaxed).newValue <= bound { return true }
         remove(1)

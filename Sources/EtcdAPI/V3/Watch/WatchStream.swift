@@ -4,29 +4,30 @@ import GRPC
 import NIOCore
 import RegistryStore
 
-/// One call of `Watch/Watch`: the client makes and ends watches in it; lives on its event loop.
+/// Handles one `Watch/Watch` call, in which the client creates and cancels watches. It is confined to the call's event
+/// loop.
 final class WatchStream: GRPCStreamHandler {
     private let stream: any GRPCServerStream
     private let hub: WatchHub
     private let context: V3Context
     private var watchers: [Int64: Watcher] = [:]
     private var nextID: Int64 = 0
-    /// Watches that have not joined the hub's groups.
+    /// The unsynced watches, which are not in a hub group.
     private var apart: [Watcher] = []
-    /// Requests for progress that wait for watches that are behind.
+    /// The number of progress requests waiting for unsynced watches to catch up.
     private var progressRequests = 0
     private var progressTicker: RepeatedTask?
     private var unread = UnreadAnswers()
-    /// Messages that go out together at `flush`.
+    /// Messages buffered until `flush`.
     private var outbox: [ByteBuffer] = []
     private var outboxBytes = 0
     private var hasUnflushed = false
     private var willAdvance = false
     private var isClosed = false
 
-    /// Bytes of the outbox above which it goes to the stream, so that `isWritable` knows of them.
+    /// The outbox size above which it is written to the stream, so that `isWritable` accounts for it.
     private static let outboxBytesMax = 65_536
-    /// Parts of the feed that are read for this stream before others have their turn.
+    /// The number of chunks read for this stream before it yields the event loop.
     private static let chunksPerTurn = 16
 
     init(stream: any GRPCServerStream, hub: WatchHub, context: V3Context) {
@@ -36,7 +37,7 @@ final class WatchStream: GRPCStreamHandler {
         context.metrics.count { $0.watchStreams += 1 }
     }
 
-    // MARK: The client
+    // MARK: Client requests
 
     func received(_ message: ByteBuffer) {
         let request: EtcdWatchRequest
@@ -57,7 +58,7 @@ final class WatchStream: GRPCStreamHandler {
         flush()
     }
 
-    /// The client has nothing more to ask; its watches go on.
+    /// The client has half-closed the stream. Its watches continue.
     func endOfRequests() {}
 
     func becameWritable() {
@@ -81,7 +82,7 @@ final class WatchStream: GRPCStreamHandler {
     // MARK: Watches
 
     private func create(_ request: EtcdWatchCreateRequest) {
-        // Whoever watches from now on must not be told what was before.
+        // Catch up first, so that a watch from the current revision does not receive earlier changes.
         hub.catchUp()
         let keys = KeyRange(key: request.key.isEmpty ? Data([0]) : request.key, end: request.rangeEnd)
         guard !keys.isEmpty else { return refuse("mvcc: watcher range is empty") }
@@ -98,7 +99,8 @@ final class WatchStream: GRPCStreamHandler {
             withPrevious: request.prevKv, fragments: request.fragment)
         let start = request.startRevision
         let canFollow = start == 0 || context.registry.canFollow(fromRevision: start)
-        // Both answers name a revision above the one asked for: clients go on from the greatest that they know.
+        // Clients resume from the greatest revision they have seen, so both responses must carry one above the
+        // requested revision.
         if !canFollow { hub.move(above: start) }
         let watcher = Watcher(
             id: id, interest: interest, wantsProgress: request.progressNotify, stream: self,
@@ -131,9 +133,9 @@ final class WatchStream: GRPCStreamHandler {
         answer(hub.responses.notice(id: id, revision: hub.position, canceled: true))
     }
 
-    /// Ends a watch whose place in the history is gone, or never was in this node's; the client has to list again.
+    /// Cancels a watch whose position was compacted or is not in this node's history. The client must list again.
     ///
-    /// - Parameter revision: the first that it could have watched from.
+    /// - Parameter revision: The oldest revision that it could have watched from.
     private func endCompacted(_ watcher: Watcher, at revision: Int64) {
         remove(watcher)
         context.metrics.count { $0.watchersCompacted += 1 }
@@ -154,7 +156,7 @@ final class WatchStream: GRPCStreamHandler {
 
     var isWritable: Bool { stream.isWritable }
 
-    /// Sends responses to a joined watch; gives true when they are the first since `flush`.
+    /// Queues responses for a watch. Returns true if they are the first since the last `flush`.
     func send(_ responses: [ByteBuffer], of watcher: Watcher) -> Bool {
         watcher.isQuiet = false
         defer { hasUnflushed = true }
@@ -188,10 +190,10 @@ final class WatchStream: GRPCStreamHandler {
         hasUnflushed = true
     }
 
-    /// Takes charge of a watch that is not, or no longer, in step with the hub.
+    /// Takes over a watch that is not in sync with the hub.
     func keepApart(_ watcher: Watcher) { apart.append(watcher) }
 
-    /// Brings watches that are apart forward, as far as the client takes it.
+    /// Advances the unsynced watches while the stream is writable.
     func advance() {
         guard !isClosed else { return }
         var chunks = 0
@@ -210,7 +212,7 @@ final class WatchStream: GRPCStreamHandler {
         if stream.isWritable, apart.contains(where: { $0.position < hub.position }) { advanceLater() }
     }
 
-    /// Whether the watch is done with being apart: joined, or ended.
+    /// Advances one unsynced watch. Returns true if it has joined the hub or ended.
     private func bringForward(_ watcher: Watcher, _ chunks: inout Int) -> Bool {
         while watcher.position < hub.position {
             guard stream.isWritable, chunks < Self.chunksPerTurn else { return false }
@@ -246,7 +248,7 @@ final class WatchStream: GRPCStreamHandler {
 
     // MARK: Progress
 
-    /// Answers requests for progress once all watches have been told what happened before.
+    /// Responds to pending progress requests once no watch is behind the hub.
     private func answerProgress() {
         guard progressRequests > 0, !apart.contains(where: { $0.position < hub.position }) else { return }
         for _ in 0..<progressRequests { answer(hub.responses.notice(id: -1, revision: hub.position)) }
@@ -262,7 +264,7 @@ final class WatchStream: GRPCStreamHandler {
         }
     }
 
-    /// Tells watches that asked for it how far they are, if they have not heard anything for the interval.
+    /// Sends the current revision to the watches with `progress_notify` that had no events during the last interval.
     private func tellProgress() {
         hub.catchUp()
         for watcher in watchers.values where watcher.wantsProgress {

@@ -6,49 +6,50 @@ import RegistryStore
 import Synchronization
 import TextFiles
 
-/// The folder of `--catalog-files` as a source of registrations: each file has those of one namespace.
+/// A source that reads instances from the files in the `--catalog-files` directory. Each file covers one namespace.
 ///
-/// Only names that the folder has lead to a file; a namespace never does, whatever it is called.
+/// Paths come only from the directory listing and are never built from a namespace name.
 final class CatalogFolder: CatalogSource {
-    /// A file as it was read last.
+    /// The most recently read state of one file.
     struct Thing: Sendable {
         let path: String
         let namespace: Namespace
-        /// The last content that could be used.
+        /// The last content that parsed successfully.
         var content: CatalogFile?
-        /// What is wrong with the file now.
+        /// The error from the latest read, if it failed.
         var fault: CatalogFile.Fault?
 
-        /// Where something in the file is wrong.
+        /// Returns the path and, if known, the position of `fault` in the file.
         func place(of fault: CatalogFile.Fault) -> String { path + (fault.place.map { ":" + $0 } ?? "") }
     }
 
     private struct Known: Sendable {
         var thing: Thing
         var files = FollowedFiles()
-        /// The files as they were when a change was seen. They are read when they have not changed since: who writes a
-        /// file in parts has ended then.
+        /// The state of the file when a change was noticed. The file is parsed only once it has stayed the same until
+        /// the next scan, so that a partly written file is not loaded.
         var changing: FollowedFiles?
-        /// Whether the file was gone when it was looked for. Some editors take one away before they write the next.
+        /// Whether the file was missing in the last scan. It is dropped only if it is still missing in the next one,
+        /// because some editors delete a file before writing the new version.
         var isGone = false
     }
 
     private struct State: Sendable {
         var known: [String: Known] = [:]
-        /// The folder itself, behind links.
+        /// The identity of the directory, after resolving symbolic links.
         var trace: FileTrace?
         var follower: FileFollower?
-        /// Whether the present call of `follow` has told what there is.
+        /// Whether the current call of `follow` has reported a full listing yet.
         var isTold = false
-        /// Somebody asked for all files to be read again, which has not happened yet.
+        /// Whether a reload of all files has been requested and is still pending.
         var wantsAll = false
         /// Warnings about files whose instances are not served because of the file name.
         var nameWarnings: [String] = []
-        /// Those and the warnings about ignored fields, as last logged.
+        /// `nameWarnings` plus the warnings about ignored fields, as last logged.
         var warnings: [String] = []
     }
 
-    /// The largest file that is read.
+    /// The maximum size of a file.
     static let fileOctetsMax = 16 << 20
 
     private static let directoryRemedy = "pass a readable directory"
@@ -60,7 +61,7 @@ final class CatalogFolder: CatalogSource {
     private let logger: Logger?
     private let state = Mutex(State())
 
-    /// Throws when there is no such folder: files are looked for where the settings say, or nowhere.
+    /// Throws if `path` is not a readable directory. There is no fallback location.
     init(_ path: String, checks: CatalogFileWarnings, logger: Logger? = nil) throws(UserError) {
         self.path = path
         self.checks = checks
@@ -82,7 +83,7 @@ final class CatalogFolder: CatalogSource {
         }
     }
 
-    /// Has all files read again, and an empty folder taken for what it is.
+    /// Requests a reload of all files. This also accepts a directory that has been replaced by an empty one.
     func reload() {
         let follower = state.withLock { state in
             state.wantsAll = true
@@ -112,7 +113,7 @@ final class CatalogFolder: CatalogSource {
         return things.flatMap { folder.read($0).complaints } + folder.state.withLock { $0.warnings }
     }
 
-    // MARK: Following
+    // MARK: Watching the directory
 
     func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         let follower = FileFollower()
@@ -120,7 +121,7 @@ final class CatalogFolder: CatalogSource {
         let (faults, fault) = AsyncStream<CatalogFault>.makeStream(bufferingPolicy: .bufferingOldest(1))
         let end = await withTaskGroup(of: CatalogFault?.self) { group in
             group.addTask {
-                // It ends with the task, which is how this one is told to.
+                // `run` only throws on cancellation, which is how this task is stopped.
                 try? await follower.run { _ in
                     do throws(CatalogFault) {
                         let (isNews, isSoon) = try self.look()
@@ -142,7 +143,8 @@ final class CatalogFolder: CatalogSource {
         if let end { throw end }
     }
 
-    /// What is to be told after a look; each call of `follow` tells all once at least.
+    /// Returns the listing to report after a scan, or nil if nothing changed. Each call of `follow` reports at least
+    /// one.
     private func news(_ isNews: Bool) -> [String: Thing]? {
         state.withLock { state in
             guard isNews || !state.isTold else { return nil }
@@ -151,7 +153,10 @@ final class CatalogFolder: CatalogSource {
         }
     }
 
-    /// Reads what changed since it was read last, or all files. Only the follower's thread calls it.
+    /// Scans the directory and reads the changed files, or all files if a reload is pending. Only called on the
+    /// follower's thread.
+    ///
+    /// - Returns: Whether the listing changed, and whether another scan is needed soon.
     private func look() throws(CatalogFault) -> (isNews: Bool, isSoon: Bool) {
         let old = state.withLock { $0 }
         let all = old.wantsAll
@@ -164,7 +169,7 @@ final class CatalogFolder: CatalogSource {
         }
         let kinds = names.compactMap { name in CatalogFile.kind(ofName: name).map { (name: name, kind: $0) } }
         if kinds.isEmpty, !old.known.isEmpty, !all, let trace, let before = old.trace, !trace.isSame(as: before) {
-            // What is mounted there may be away.
+            // The volume may have been unmounted, so keep the instances.
             throw CatalogFault("\(path) was replaced by an empty directory; restore it, or send SIGHUP to accept it")
         }
         var known: [String: Known] = [:]
@@ -221,7 +226,7 @@ final class CatalogFolder: CatalogSource {
             }
             guard let changing = before.changing, !changing.haveChanged else {
                 var changing = FollowedFiles()
-                // What is wrong with it is told when it is read for good.
+                // Any error is reported later, when the file has stopped changing and is parsed.
                 _ = try? changing.read(file, maxBytes: Self.fileOctetsMax)
                 before.changing = changing
                 return (before, false)
@@ -241,13 +246,13 @@ final class CatalogFolder: CatalogSource {
         return (next, true)
     }
 
-    // MARK: Meaning
+    // MARK: Converting files to instances
 
     func read(_ thing: Thing) -> CatalogReading {
         var reading = CatalogReading(items: thing.content?.items ?? [])
         reading.complaints = (thing.content?.omissions ?? []).map { "\(thing.place(of: $0)): \($0.reason)" }
         if let fault = thing.fault {
-            // After a restart the registry may still know what stood there.
+            // After a restart, the registry may still hold the file's previous instances. Leave them in place.
             if thing.content == nil { reading.unknown = thing.namespace }
             reading.complaints = [
                 "\(thing.place(of: fault)): \(fault.reason); keeping its previous instances until it is fixed"

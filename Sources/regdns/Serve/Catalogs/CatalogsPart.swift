@@ -4,28 +4,28 @@ import HTTPServer
 import RegistryStore
 import ServiceLifecycle
 
-/// All sources of services that do not register themselves, as a part of the server.
+/// The server component that runs all sources, which discover services that do not register themselves.
 struct CatalogsPart: Service, ServerPart {
-    /// One of them.
+    /// One configured source.
     struct Source: Sendable {
         let follower: CatalogFollower
-        /// Where it is, for people: a folder, a URL.
+        /// The source's location for display, such as a directory or a URL.
         let place: String
-        /// What asks its services how they are.
+        /// Runs the health checks of the source's instances, if it has any.
         var checks: ContainerChecks?
-        /// SIGHUP.
+        /// Called on SIGHUP.
         var reload: @Sendable () async -> Void = {}
         /// Configuration problems to show in the status, in addition to those the follower reports.
         var warnings: @Sendable () -> [String] = { [] }
-        /// What it alone counts.
+        /// Metrics that are specific to this source.
         var metrics: @Sendable () -> [MetricFamily] = { [] }
-        /// How operators change it over HTTP.
+        /// Adds the HTTP routes with which operators manage the source.
         var addRoutes: @Sendable (inout RouteTable<HTTPServer.Operation>) -> Void = { _ in }
     }
 
     let sources: [Source]
 
-    /// Nil where no setting names any.
+    /// Returns nil if no source is configured.
     init?(_ sources: [Source]) {
         guard !sources.isEmpty else { return nil }
         self.sources = sources
@@ -45,7 +45,7 @@ struct CatalogsPart: Service, ServerPart {
 
     func reload() async { for source in sources { await source.reload() } }
 
-    // MARK: What is said of them
+    // MARK: Status and metrics
 
     private var accounts: [(source: Source, account: CatalogAccount)] { sources.map { ($0, $0.follower.account) } }
 

@@ -5,14 +5,14 @@ import NIOCore
 import NIOHTTP1
 import RegistryStore
 
-/// Objects of one kind, of one namespace or of all, at an API server of Kubernetes.
+/// A kind of Kubernetes object, in one namespace or in all of them, that can be listed and watched.
 struct ClusterResource: Hashable, Sendable {
     let kind: ClusterPicture.Kind
-    /// `/api/v1`, `/apis/discovery.k8s.io/v1`.
+    /// The API group's path prefix, such as `/api/v1` or `/apis/discovery.k8s.io/v1`.
     let group: String
-    /// As paths and roles have it: `endpointslices`.
+    /// The resource name used in URLs and RBAC roles, such as `endpointslices`.
     let plural: String
-    /// Nil: all.
+    /// The Kubernetes namespace, or nil for all namespaces.
     let namespace: String?
 
     var path: String { group + (namespace.map { "/namespaces/\($0)" } ?? "") + "/" + plural }
@@ -21,22 +21,22 @@ struct ClusterResource: Hashable, Sendable {
     var isSlices: Bool { group.hasPrefix(Self.slicesGroup) }
 }
 
-/// What an API server of Kubernetes is asked.
+/// A client for the list and watch requests of a Kubernetes API server.
 struct ClusterQuestions: Sendable {
-    /// An answer other than what was asked for.
+    /// An error status from the API server.
     struct Refusal: Error {
         let status: Int
-        /// What the server said; empty when it said nothing.
+        /// The server's error message, which may be empty.
         let message: String
-        /// It wants to be left alone for so many milliseconds.
+        /// The delay in milliseconds that the server requested with `Retry-After`.
         let pause: Int64
     }
 
-    /// How a watch ended.
+    /// The reason why a watch ended.
     enum End {
-        /// The time that was agreed on is over, or the connection broke.
+        /// The watch timed out or the connection was lost. It can resume from the last resource version.
         case over
-        /// The server has forgotten what came after the version.
+        /// The resource version is too old (410 Gone), so the objects must be listed again.
         case forgotten
     }
 
@@ -45,15 +45,15 @@ struct ClusterQuestions: Sendable {
     private let agent: HTTPAgent
     private let rules: KubernetesRules
 
-    /// Objects in a page.
+    /// The number of objects requested per page.
     private static let pageSize = 500
-    /// More than any cluster has.
+    /// A safety limit on the size of a list, above that of any real cluster.
     private static let objectsMax = 500_000
     private static let refusalMax = 1 << 20
-    /// A server asks for a pause of this many seconds at most, as far as we listen.
+    /// The longest `Retry-After` delay that is honoured, in seconds.
     private static let pauseMax: Int64 = 600
 
-    /// Reads what connections need as it is now.
+    /// Loads the current server address and TLS configuration from `access`.
     init(_ access: ClusterAccess, _ rules: KubernetesRules) throws(CatalogFault) {
         self.access = access
         self.rules = rules
@@ -65,9 +65,10 @@ struct ClusterQuestions: Sendable {
         agent = HTTPAgent(server.origin, tls: server.tls, serverName: server.serverName)
     }
 
-    // MARK: Questions
+    // MARK: Requests
 
-    /// Which versions the server has of EndpointSlices, the newest first; none where it has none, or does not say.
+    /// Returns the supported EndpointSlice API versions, newest first. The result is empty if the API is missing or
+    /// access is denied.
     func sliceVersions() async throws -> [String] {
         do {
             let text = try await ask(ClusterResource.slicesGroup, accepting: Self.json) { body in
@@ -86,7 +87,7 @@ struct ClusterQuestions: Sendable {
         return await agent.responds(to: request, within: timeout)
     }
 
-    /// Whether the server lets us list these.
+    /// Returns whether the credentials are allowed to list `resource`.
     func mayList(_ resource: ClusterResource) async throws -> Bool {
         do {
             _ = try await ask("\(resource.path)?limit=1", accepting: Self.json) { body in try await Self.text(&body) }
@@ -96,9 +97,10 @@ struct ClusterQuestions: Sendable {
         }
     }
 
-    /// All objects, page by page, and the version from which on a watch tells of changes; empty: nobody says.
+    /// Lists all objects, page by page.
     ///
-    /// - Parameter onPage: called after each page.
+    /// - Parameter onPage: Called after each page.
+    /// - Returns: The objects and the resource version to watch from, which is empty if the server sent none.
     func list(
         _ resource: ClusterResource, onPage: () -> Void
     ) async throws -> (objects: [ClusterPicture.Object], version: String) {
@@ -112,7 +114,7 @@ struct ClusterQuestions: Sendable {
             }
             let (pageVersion, following) = try list.endPage()
             onPage()
-            // Later pages are of the first one's version.
+            // All pages belong to the resource version of the first one.
             if version.isEmpty { version = pageVersion }
             guard list.objects.count <= Self.objectsMax, following.isEmpty || following != next else {
                 throw CatalogFault("\(server.origin) returned too many \(resource.plural) or repeated a page")
@@ -122,11 +124,11 @@ struct ClusterQuestions: Sendable {
         return (list.objects, version)
     }
 
-    /// Follows what changes after a version.
+    /// Watches for changes after resource version `version`.
     ///
     /// - Parameters:
-    ///   - seconds: after so long the server ends the watch.
-    ///   - begin: is called when the server has agreed.
+    ///   - seconds: The timeout after which the server ends the watch.
+    ///   - begin: Called once the server has accepted the watch.
     func watch(
         _ resource: ClusterResource, after version: String, seconds: Int, begin: () -> Void,
         take: (ClusterNews) throws -> Void
@@ -145,7 +147,7 @@ struct ClusterQuestions: Sendable {
                     }
                 } catch let failure as HTTPFailure {
                     switch failure.kind {
-                    // The next watch goes on where this one broke off; when it cannot begin, that is told.
+                    // The next watch resumes from here. If it cannot start, that error is reported instead.
                     case .connection, .time: break
                     case .request, .reply, .cancelled: throw failure
                     }
@@ -157,11 +159,12 @@ struct ClusterQuestions: Sendable {
         }
     }
 
-    // MARK: Exchanges
+    // MARK: HTTP
 
     private static let json = "application/json"
 
-    /// Of pods nothing else is needed, and most of their text is something else. Who does not know the form sends all.
+    /// Returns an `Accept` value that requests only metadata, which is all we need from pods and a small part of their
+    /// size. Servers that do not support it send full objects.
     private static func metadata(_ kind: String) -> String { "\(json);as=\(kind);g=meta.k8s.io;v=v1,\(json)" }
 
     private func makeRequest(_ target: String, accepting: String) throws(CatalogFault) -> HTTPRequest {
@@ -203,7 +206,7 @@ struct ClusterQuestions: Sendable {
         return text
     }
 
-    /// What is to be said of a refusal.
+    /// Converts an error status into a source error, with a hint on how to fix it.
     func fault(_ refusal: Refusal, _ resource: ClusterResource?) -> CatalogFault {
         let what =
             resource.map { "\($0.plural)\($0.namespace.map { " in namespace \($0)" } ?? "")" } ?? "its API versions"

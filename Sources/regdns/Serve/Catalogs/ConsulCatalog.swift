@@ -3,18 +3,19 @@ import HTTPClient
 import RegistryStore
 import Synchronization
 
-/// The services of a Consul elsewhere as a source of registrations, by questions that are answered when something has
-/// changed: one for the names of the services, and one for each service.
+/// A source that mirrors the services of an external Consul cluster. It uses one blocking query for the service names
+/// and one for each service.
 final class ConsulCatalog: SharedCatalogSource {
     typealias Thing = RememberedList<ConsulInstance>.Element
 
     fileprivate struct State: Sendable {
         var list = RememberedList<ConsulInstance>()
-        /// Whether nobody could ask for a while.
+        /// Whether Consul has been unreachable since the last full listing.
         var isBroken = false
     }
 
-    /// Services that are asked for at once; more take turns. Consul's own servers take 200 connections of one client.
+    /// The maximum number of concurrent service queries. Further services take turns. Consul allows 200 connections per
+    /// client.
     static let questionsMax = 100
 
     private let servers: RegistryServers
@@ -53,14 +54,15 @@ final class ConsulCatalog: SharedCatalogSource {
 }
 
 extension ConsulCatalog.State {
-    /// Returns all things, or nil when they are the same as before.
+    /// Applies an update and returns all instances, or nil if nothing changed.
     fileprivate mutating func take(_ news: ConsulSession.News, now: Int64) -> [String: ConsulCatalog.Thing]? {
         func byID(_ instances: some Sequence<ConsulInstance>) -> [String: ConsulInstance] {
             Dictionary(instances.map { ($0.id, $0) }) { _, last in last }
         }
         switch news {
         case .all(let services):
-            // What nobody saw go may only have been forgotten by a server that was started anew.
+            // After an outage, a missing instance may only have been lost in a server restart, so it is retained for a
+            // while.
             _ = list.take(byID(services.values.joined()), isDoubtful: isBroken, now: now)
             isBroken = false
             return list.all

@@ -4,24 +4,24 @@ import JSON
 import NIOHTTP1
 import RegistryStore
 
-/// One stay with a server of Consul: which questions are under way, and what they have brought.
+/// Watches one Consul server. Tracks the blocking queries in flight and collects their results into updates.
 final class ConsulSession {
-    /// Instances by the names of their services; none: the service has gone.
+    /// Instances by service name. An empty array means that the service was removed.
     enum News {
         case all([String: [ConsulInstance]])
         case some([String: [ConsulInstance]])
     }
 
-    /// When and after what a question is asked again.
+    /// The index and delay for the next round of a blocking query.
     private struct Turn: Sendable {
-        /// That of the last answer; 0: whatever there is.
+        /// The `X-Consul-Index` of the last response, or 0 to return without blocking.
         var index: UInt64 = 0
-        /// What changes all the time must not keep both sides busy.
+        /// The delay before the query, which stops a constantly changing service from keeping both sides busy.
         var pause: Duration = .zero
 
         init() {}
 
-        /// An index that falls is another server's, or of one that was set back: it is begun again.
+        /// Starts over if the index went backwards, which means that another server responded or its state was reset.
         init(after last: UInt64, _ index: UInt64) {
             self.index = index < last ? 0 : index
             pause = index < last ? .seconds(1) : .milliseconds(100)
@@ -31,7 +31,7 @@ final class ConsulSession {
     private enum Event: Sendable {
         case names(Set<String>, Turn)
         case service(String, [ConsulInstance], Turn)
-        /// It is time to tell what has come.
+        /// The timer for reporting the collected changes has fired.
         case telling
         case look
     }
@@ -42,28 +42,28 @@ final class ConsulSession {
     private let questionsMax: Int
     private let tell: (News) -> Void
 
-    /// Nil before the first answer.
+    /// The service names, or nil before the first response.
     private var names: Set<String>?
-    /// Services that nobody has asked for yet, and those that wait for their turn.
+    /// Services that have not been queried yet. `waiting` holds those that wait for a free query slot.
     private var new: [String] = []
     private var waiting: [(name: String, turn: Turn)] = []
-    /// Services that are asked for now, and whether for the first time.
+    /// Services with a query in flight. The value is whether it is the service's first query.
     private var asked: [String: Bool] = [:]
     private var news: [String: [ConsulInstance]] = [:]
     private var isFirst = true
     private var isTelling = false
 
-    /// Services that are asked for the first time at once.
+    /// The maximum number of concurrent first queries for new services.
     private static let newMax = 16
-    /// Seconds that Consul holds a question while nothing changes, and where services wait for their turn.
+    /// The blocking query wait times in seconds. The short one is used when services have to take turns.
     private static let (hold, shortHold) = (60, 2)
-    /// What changes together is told together.
+    /// How long changes are collected, so that related ones are reported together.
     private static let tellPause: Duration = .milliseconds(50)
     private static let lookPause: Duration = .seconds(10)
 
     /// - Parameters:
-    ///   - questionsMax: services that are asked for at once, beside new ones.
-    ///   - tell: gets everything first, then what has changed; from time to time nothing.
+    ///   - questionsMax: The maximum number of concurrent service queries, not counting those for new services.
+    ///   - tell: Receives the full listing first and then the changes, plus an empty update at regular intervals.
     init(_ server: RegistryServers.Server, questionsMax: Int, tell: @escaping (News) -> Void) {
         self.server = server
         self.questionsMax = questionsMax
@@ -108,14 +108,14 @@ final class ConsulSession {
             isFirst = false
             news = [:]
         case .look:
-            // What was missed for too long is given up.
+            // An empty update lets the catalog drop instances that have been missing for too long.
             if !isFirst { tell(.some([:])) }
             wait(for: .look, Self.lookPause, &group)
         }
     }
 
     private func tellSoon(_ group: inout Events) {
-        // New services are told when all of them are known, and before that nothing.
+        // Report nothing until every new service has had its first response.
         guard names != nil, !isTelling, new.isEmpty, !asked.values.contains(true), isFirst || !news.isEmpty else {
             return
         }
@@ -130,7 +130,7 @@ final class ConsulSession {
         }
     }
 
-    // MARK: Questions
+    // MARK: Queries
 
     private func askNames(_ turn: Turn, _ group: inout Events) {
         let server = server
@@ -175,7 +175,7 @@ final class ConsulSession {
     ) async throws(CatalogFault) -> (JSONValue, Turn) {
         try await RegistryServers.pause(turn.pause)
         let query = turn.index > 0 ? "?index=\(turn.index)&wait=\(hold)s" : ""
-        // Consul adds a sixteenth at most, so that not all come at one moment.
+        // Consul adds up to 1/16 of the wait time as jitter.
         let reply = try await server.get(path + query, wait: turn.index > 0 ? .seconds(hold + hold / 16) : .zero)
         guard reply.status == 200 else { throw server.refusal(reply, "services") }
         guard let index = reply.headers.first(name: "X-Consul-Index").flatMap({ UInt64($0) }), index > 0,

@@ -2,11 +2,11 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Heartbeats for the checks of containers, by the calls with which Consul's clients send theirs.
+/// Receives heartbeats for the TTL checks of containers through the Consul agent API.
 extension CatalogsPart {
     private static let start = "/v1/agent/check/"
 
-    /// An operation of Consul's door; heartbeats for containers do not come as far as that.
+    /// Wraps a Consul API operation so that heartbeats for container checks are handled here and never reach it.
     func hearing(_ operation: HTTPServer.Operation, at pattern: String) -> HTTPServer.Operation {
         guard pattern.hasPrefix(Self.start), let word = pattern.split(separator: "/").dropFirst(3).first,
             ["pass", "warn", "fail", "update"].contains(word)
@@ -20,7 +20,8 @@ extension CatalogsPart {
         }
     }
 
-    /// Nil for what is no status, which the door refuses.
+    /// Returns whether the body of a check update reports a healthy status. Returns nil for an invalid status, which
+    /// the Consul API then rejects.
     private static func isWell(_ body: [UInt8]) -> Bool? {
         switch (try? JSONValue.parse(body))?.member("Status")?.stringValue {
         case "passing", "warning": true

@@ -4,13 +4,14 @@ import HTTPServer
 import Publishing
 import Synchronization
 
-/// Runs the checks that containers ask for by variables like `SERVICE_CHECK_HTTP`, as Consul's door runs those of its
-/// clients: what is ill leaves the DNS.
+/// Runs the health checks that containers declare with variables such as `SERVICE_CHECK_HTTP`.
+///
+/// They behave like checks registered through the Consul API: unhealthy instances are removed from DNS responses.
 final class ContainerChecks: Sendable {
-    /// What they say of a container's registrations, by their ids.
+    /// The check results for one container, as sets of instance IDs.
     struct Findings: Hashable, Sendable {
         var ill: Set<String> = []
-        /// Those that were ill for so long that they are taken out.
+        /// Instances that have been unhealthy for so long that they are deregistered.
         var over: Set<String> = []
         var complaints: [String] = []
     }
@@ -22,42 +23,42 @@ final class ContainerChecks: Sendable {
 
     private struct One {
         let wish: ServiceCheck
-        /// Nil for one that is not run.
+        /// The parsed check, or nil if it is invalid or unsupported and therefore skipped.
         let check: FoundCheck?
         let complaint: String?
         var isWell: Bool
         var illSince: ContinuousClock.Instant
-        /// When the service is asked next, or its last heartbeat counts no more.
+        /// When the next probe is due or, for a TTL check, when the last heartbeat expires.
         var next: ContinuousClock.Instant
         var isAsked = false
         var isOver = false
     }
 
     private struct State {
-        /// By container and id.
+        /// All checks, by container ID and then instance ID.
         var all: [String: [String: One]] = [:]
-        /// Whose an id is, for those that send heartbeats.
+        /// Maps the instance ID of each TTL check to its container.
         var beating: [String: String] = [:]
-        /// Containers of which something else is true now.
+        /// Containers whose results have changed and have not been reported yet.
         var changed: Set<String> = []
-        /// Wakes who tells them.
+        /// Wakes the task that reports `changed`.
         var signal: AsyncStream<Void>.Continuation?
     }
 
-    /// Services asked at the same time; others wait for their turn.
+    /// The maximum number of concurrent probes. Other due checks wait.
     private static let questionsMax = 64
     private static let step: Duration = .milliseconds(250)
-    /// New checks begin within this time, so that what came at once is not all asked at once.
+    /// New checks start at a random time within this period, so that checks added together do not all probe at once.
     private static let spread: Duration = .seconds(1)
 
     private let ask: @Sendable (CheckQuestion) async -> CheckOutcome
-    /// Whether the registry has an instance as well.
+    /// Returns whether the registry lists the instance with the given ID as healthy.
     private let wasWell: @Sendable (String) -> Bool
     private let now: @Sendable () -> ContinuousClock.Instant
     private let hearsBeats: Bool
     private let state = Mutex(State())
 
-    /// - Parameter hearsBeats: whether somebody calls `beat`.
+    /// - Parameter hearsBeats: Whether heartbeats can arrive through `beat`. If not, TTL checks are skipped.
     init(
         hearsBeats: Bool = true, wasWell: @escaping @Sendable (String) -> Bool,
         ask: @escaping @Sendable (CheckQuestion) async -> CheckOutcome = { await CheckProbe().ask($0) },
@@ -71,9 +72,10 @@ final class ContainerChecks: Sendable {
 
     // MARK: Containers
 
-    /// Takes what a container registers. Checks that it had stay as they are.
+    /// Sets a container's checks from its instances. Unchanged checks keep their state.
     ///
-    /// - Parameter wasThere: whether it ran before this process did. What the registry says of it counts then.
+    /// - Parameter wasThere: Whether the container was running before this process started. If so, its checks start
+    ///   with the health that the registry has.
     func take(_ items: [CatalogItem], of container: String, wasThere: Bool = false) {
         state.withLock { state in
             var found: [String: One] = [:]
@@ -90,7 +92,7 @@ final class ContainerChecks: Sendable {
         }
     }
 
-    /// Those that are run.
+    /// The number of active checks.
     var count: Int { state.withLock { $0.all.values.reduce(0) { $0 + $1.values.count { $0.check != nil } } } }
 
     func forget(_ container: String) { take([], of: container) }
@@ -128,13 +130,13 @@ final class ContainerChecks: Sendable {
 
     // MARK: Running
 
-    /// Runs until the task is cancelled.
+    /// Runs the checks until the task is cancelled.
     ///
-    /// - Parameter tell: gets containers whose findings have changed.
+    /// - Parameter tell: Called with the ID of each container whose results have changed.
     func run(_ tell: @escaping @Sendable (String) -> Void) async {
         let (news, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         state.withLock { $0.signal = signal }
-        // What has changed while nobody told it.
+        // Report the changes that happened while this method was not running.
         signal.yield()
         await withDiscardingTaskGroup { group in
             group.addTask {
@@ -150,7 +152,7 @@ final class ContainerChecks: Sendable {
                 for (place, question) in takeDue() {
                     group.addTask {
                         let outcome = await self.ask(question)
-                        // One that was cut off says nothing of the service.
+                        // A cancelled probe says nothing about the service's health.
                         self.note(Task.isCancelled ? nil : !outcome.isCritical, at: place)
                     }
                 }
@@ -159,7 +161,8 @@ final class ContainerChecks: Sendable {
         }
     }
 
-    /// Ends heartbeats, and times in which services may be ill; returns who is to be asked now.
+    /// Expires overdue TTL checks, marks instances that have been unhealthy for too long, and returns the probes to
+    /// start now.
     private func takeDue() -> [(Place, CheckQuestion)] {
         state.withLock { state in
             let now = now()
@@ -188,7 +191,7 @@ final class ContainerChecks: Sendable {
         }
     }
 
-    /// - Parameter isWell: nil: nobody knows.
+    /// Records a probe result and schedules the next probe. `isWell` is nil if the probe was cancelled.
     private func note(_ isWell: Bool?, at place: Place) {
         state.withLock { state in
             guard var one = state.all[place.container]?[place.id], let question = one.check?.question else { return }
@@ -213,9 +216,9 @@ final class ContainerChecks: Sendable {
 
     // MARK: Heartbeats
 
-    /// Takes what a container says of itself by one of Consul's calls; false when no container here has such a check.
+    /// Records a heartbeat sent through the Consul API. Returns false if no container has such a TTL check.
     ///
-    /// - Parameter check: its id there, `service:` and the id of the registration.
+    /// - Parameter check: The Consul check ID, which is `service:` followed by the instance ID.
     func beat(_ check: String, isWell: Bool) -> Bool {
         guard check.hasPrefix("service:") else { return false }
         let id = String(check.dropFirst("service:".count))

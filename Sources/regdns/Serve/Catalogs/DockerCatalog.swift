@@ -5,25 +5,26 @@ import NIOPosix
 import RegistryStore
 import Synchronization
 
-/// The containers of a Docker engine as a source of registrations.
+/// A source that registers the containers of a Docker engine.
 final class DockerCatalog: CatalogSource {
     enum Thing: Sendable {
         case container(ContainerRules.Seen, complaints: [String] = [])
-        /// It has failed before this process knew it: what the registry has of it stays.
+        /// A container that failed before this process saw it running. Its existing registry entries are retained.
         case failed(ContainerRules.Seen)
-        /// The engine does not say what it is now.
+        /// A container that could not be inspected.
         case unreadable(id: String, why: String, before: ContainerRules.Seen?)
     }
 
-    /// What is known of a container.
+    /// The tracked state of one container.
     private struct Known: Sendable {
-        /// As it was seen running; nil: it was not.
+        /// The container as last seen running, or nil if it never was.
         var seen: ContainerRules.Seen?
-        /// After it has failed, as it is.
+        /// The container's state after it failed.
         var failed: ContainerRules.Seen?
-        /// When it is given up then; nil: not yet, or never.
+        /// When the failed container is dropped, in monotonic milliseconds. Nil if it has not failed or is retained
+        /// forever.
         var end: Int64?
-        /// Why nobody knows how it is now.
+        /// The reason why the last inspection failed.
         var trouble: String?
     }
 
@@ -31,15 +32,15 @@ final class DockerCatalog: CatalogSource {
     private let engine: DockerQuestions
     private let clock: RegistryClock
     private let checks: ContainerChecks?
-    /// Things are told under this lock, so that no old one follows a new one.
+    /// Updates are reported while holding this lock, so that an older one cannot follow a newer one.
     private let known = Mutex<[String: Known]>([:])
     private let hostAddress: Mutex<String?>
     private let hasListed = Atomic<Bool>(false)
 
-    /// Containers that the engine is asked about at once.
+    /// The maximum number of concurrent inspect requests.
     private static let questionsMax = 8
 
-    /// - Parameter checks: runs the checks that containers ask for; nil: others do.
+    /// - Parameter checks: Runs the containers' health checks, or nil if an external registry runs them.
     init(_ choice: DockerChoice, clock: RegistryClock, checks: ContainerChecks? = nil) {
         self.choice = choice
         self.clock = clock
@@ -48,14 +49,14 @@ final class DockerCatalog: CatalogSource {
         hostAddress = Mutex(choice.hostAddress)
     }
 
-    // MARK: Following
+    // MARK: Watching containers
 
     private typealias Tell = @Sendable (CatalogNews<Thing>) -> Void
 
     func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         do {
             try await withThrowingTaskGroup { group in
-                // What happens from now on, and a second before: an engine answers a little before it listens itself.
+                // Start one second in the past, because the engine responds shortly before it subscribes to events.
                 let start = clock.unixMilliseconds() / 1000 - 1
                 group.addTask {
                     try await self.engine.events(since: start) {
@@ -99,13 +100,13 @@ final class DockerCatalog: CatalogSource {
         return .container(seen, complaints: findings.complaints)
     }
 
-    /// Looks at all containers.
+    /// Lists and inspects all containers.
     private func list() async throws {
         if choice.hostAddress == nil, choice.containers.needsHostAddress {
             let address = await Self.resolve(choice.containers.hostName)
             hostAddress.withLock { $0 = address }
         }
-        // Of those that ended some stay.
+        // Exited containers are needed too if failed ones stay registered.
         let listed = try await engine.running() + (choice.keepsFailed ? try await engine.ended() : [])
         var ids = Array(Set(listed).union(known.withLock { $0.keys })).sorted()[...]
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -119,7 +120,7 @@ final class DockerCatalog: CatalogSource {
         hasListed.store(true, ordering: .relaxed)
     }
 
-    /// Finds out what a container is now.
+    /// Inspects a container and updates its tracked state.
     private func look(at id: String) async throws(CatalogFault) {
         switch try await engine.container(id) {
         case .absent: forget(id)
@@ -144,10 +145,11 @@ final class DockerCatalog: CatalogSource {
         known.withLock { $0[id] = nil }
     }
 
-    /// Keeps what has failed, where that is asked for, until its time is over.
+    /// Forgets an exited container, unless it failed and failed containers are configured to stay registered for a
+    /// while.
     private func note(ended seen: ContainerRules.Seen, _ id: String) {
         let now = clock.monotonicMilliseconds()
-        // It may have failed long before this process began.
+        // The container may have failed long before this process started.
         let age = seen.container.endedAt.map { max(0, clock.unixMilliseconds() - $0) } ?? 0
         let end = choice.failedTime.map { now + max(0, $0 - age) }
         guard choice.keepsFailed, seen.container.hasFailed, end ?? .max > now else { return forget(id) }
@@ -156,7 +158,7 @@ final class DockerCatalog: CatalogSource {
         }
     }
 
-    /// Lets go, once a second, of what has failed and was not started again in time.
+    /// Once a second, drops the failed containers that were not restarted in time.
     private func giveUpFailed(_ tell: Tell) async {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             let now = clock.monotonicMilliseconds()
@@ -168,15 +170,15 @@ final class DockerCatalog: CatalogSource {
         }
     }
 
-    /// The address that a name of this machine has here; nil when it has none.
+    /// Resolves the host's name to an IP address, or returns nil if it does not resolve.
     private static func resolve(_ name: String) async -> String? {
-        // It fails when the process ends, and then nobody needs the address.
+        // The thread pool also throws during shutdown, when the address is no longer needed.
         try? await NIOThreadPool.singleton.runIfActive {
             try SocketAddress.makeAddressResolvingHost(name, port: 0).ipAddress
         }
     }
 
-    // MARK: Meaning
+    // MARK: Converting containers to instances
 
     func read(_ thing: Thing) -> CatalogReading {
         switch thing {
@@ -186,7 +188,7 @@ final class DockerCatalog: CatalogSource {
             return reading
         case .failed(let seen): return CatalogReading(kept: choice.containers.ids(of: seen.container))
         case .unreadable(let id, let why, let before):
-            // After a restart the registry may still know what it registered.
+            // After a restart, the registry may still hold the container's instances. Leave them in place.
             return CatalogReading(
                 items: before.map { choice.containers.read($0).items } ?? [],
                 complaints: ["container \(id.prefix(12)): \(why)"], unknown: before == nil ? .default : nil)

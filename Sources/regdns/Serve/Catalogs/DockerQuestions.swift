@@ -6,20 +6,20 @@ import NIOHTTP1
 import RegistryStore
 import TLS
 
-/// What a Docker engine is asked about its containers, by the version of its API that it prefers itself.
+/// A client for the container and event endpoints of a Docker engine. It uses the engine's default API version.
 struct DockerQuestions: Sendable {
     enum Answer: Sendable {
         case found(Container)
-        /// There is no such container any more.
+        /// The container no longer exists.
         case absent
         case unreadable(String)
     }
 
-    /// After these a container is looked at again.
+    /// The events that cause a container to be inspected again.
     private static let events = [
         "start", "die", "pause", "unpause", "rename", "health_status", "destroy", "connect", "disconnect",
     ]
-    /// Octets of one event, and of one reply.
+    /// The maximum size in bytes of one event and, below, of one response.
     private static let eventMax = 1 << 20
     private static let replyMax = 64 << 20
 
@@ -27,7 +27,7 @@ struct DockerQuestions: Sendable {
     private let agent: HTTPAgent
     private let tags: TagTemplate
 
-    /// - Parameter tags: what containers get as tags.
+    /// - Parameter tags: The template that produces each container's tags.
     init(_ origin: HTTPOrigin, tls: ClientTLS?, tags: TagTemplate) {
         self.origin = origin
         self.tags = tags
@@ -36,10 +36,10 @@ struct DockerQuestions: Sendable {
 
     // MARK: Containers
 
-    /// The ids of all that run, paused ones included.
+    /// Returns the IDs of all running containers, including paused ones.
     func running() async throws(CatalogFault) -> [String] { try await list("").map(\.id) }
 
-    /// The ids of those that have ended, but for those that an engine says have ended well.
+    /// Returns the IDs of exited and dead containers, except those that exited with status 0.
     func ended() async throws(CatalogFault) -> [String] {
         let filters = PercentEncoding.part(#"{"status":["exited","dead"]}"#)
         return try await list("?filters=\(filters)").filter { !$0.status.hasPrefix("Exited (0)") }.map(\.id)
@@ -73,7 +73,7 @@ struct DockerQuestions: Sendable {
         }
     }
 
-    /// Why the engine does not answer.
+    /// Converts a failed request into a source error, with a specific diagnosis if the Unix socket is unusable.
     private func fault(_ failure: HTTPFailure) -> CatalogFault {
         let refusal = origin.socketPath.flatMap { EngineSocket($0).refusal }
         return CatalogFault(refusal?.line ?? "\(failure.server) \(failure.why)")
@@ -87,12 +87,12 @@ struct DockerQuestions: Sendable {
 
     // MARK: Events
 
-    /// Follows what happens to containers until the engine ends the connection, which is an error.
+    /// Streams container events. Throws when the engine closes the connection.
     ///
     /// - Parameters:
-    ///   - since: seconds since 1970; what happened from then on is told as well.
-    ///   - begin: is called when the engine listens. Nothing that happens meanwhile is lost.
-    ///   - each: gets the id of a container that is to be looked at.
+    ///   - since: The Unix time in seconds from which past events are replayed.
+    ///   - begin: Called once the stream is open. Events that occur while it runs are not lost.
+    ///   - each: Called with the ID of each container that must be inspected again.
     func events(
         since: Int64, begin: () async throws -> Void, each: (String) async throws -> Void
     ) async throws {
@@ -116,7 +116,7 @@ struct DockerQuestions: Sendable {
         throw CatalogFault("\(origin) closed the event stream")
     }
 
-    /// Which container an event concerns; nil for one that concerns none.
+    /// Returns the ID of the container that an event refers to, if any.
     private static func container(of line: [UInt8]) -> String? {
         guard let event = try? JSONValue.parse(line), let actor = event.member("Actor") else { return nil }
         guard event.member("Type")?.stringValue == "network" else { return actor.member("ID")?.stringValue }

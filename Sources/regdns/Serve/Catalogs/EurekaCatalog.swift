@@ -5,19 +5,19 @@ import NIOHTTP1
 import RegistryStore
 import Synchronization
 
-/// The instances of a Eureka elsewhere as a source of registrations: all of them, then what changes, as Eureka's own
-/// clients read it.
+/// A source that mirrors the instances of an external Eureka server. Like a Eureka client, it fetches the full list and
+/// then polls for deltas.
 final class EurekaCatalog: SharedCatalogSource {
     typealias Thing = RememberedList<ListedElsewhere>.Element
 
     private struct State: Sendable {
         var list = RememberedList<ListedElsewhere>()
-        /// Whether nobody could ask for a while.
+        /// Whether Eureka has been unreachable since the last full listing.
         var isBroken = false
     }
 
     private let servers: RegistryServers
-    /// Between two questions.
+    /// The polling interval.
     private let interval: Duration
     private let clock: RegistryClock
     private let state = Mutex(State())
@@ -44,7 +44,7 @@ final class EurekaCatalog: SharedCatalogSource {
         }
     }
 
-    /// Returns whether the server tells changes as well.
+    /// Fetches the full list and returns whether the server also supports deltas.
     private func readAll(
         _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void, isFirst: Bool
     ) async throws(CatalogFault) -> Bool {
@@ -54,7 +54,8 @@ final class EurekaCatalog: SharedCatalogSource {
         let list = Dictionary(all.instances.map { ($0.name, $0) }) { _, last in last }
         let now = clock.monotonicMilliseconds()
         let isChanged = state.withLock { state in
-            // Where changes are told, what has gone is told there, and what is missing here may have been forgotten.
+            // A server with deltas reports deletions there, so an instance that is only missing from the full list may
+            // have been lost in a restart. The same applies after an outage, or if the list is empty.
             let isDoubtful = all.hasChanges || state.isBroken || list.isEmpty
             state.isBroken = false
             return state.list.take(list, isDoubtful: isDoubtful, now: now)
@@ -84,7 +85,7 @@ final class EurekaCatalog: SharedCatalogSource {
         return delta.hasChanges ? delta : nil
     }
 
-    /// Returns whether all is known now that the server has.
+    /// Fetches and applies a delta. Returns whether the local list now matches the server's hash.
     private func readChanges(
         _ server: RegistryServers.Server, _ tell: (CatalogNews<Thing>) -> Void
     ) async throws(CatalogFault) -> Bool {

@@ -2,10 +2,10 @@ import Catalogs
 import RegistryStore
 import Synchronization
 
-/// The services of a cluster of Kubernetes as a source of registrations.
+/// A source that mirrors the services of a Kubernetes cluster.
 ///
-/// Every kind of objects is listed once and then watched from the list's version on. After a break the watches go on
-/// where they were; all is listed again when the server has forgotten that, and when the follower asks for it.
+/// Each resource is listed once and then watched from the list's resource version. Interrupted watches resume where
+/// they stopped. A resource is listed again when its version has expired, or when the follower requests a new list.
 final class KubernetesCatalog: SharedCatalogSource {
     typealias Thing = CatalogReading
     /// Called when a service appears in the cluster or disappears from it, whether or not it has ready addresses.
@@ -14,13 +14,13 @@ final class KubernetesCatalog: SharedCatalogSource {
     private struct State: Sendable {
         var picture: ClusterPicture
         var resources: [ClusterResource] = []
-        /// Up to where changes are known.
+        /// The last resource version seen for each resource.
         var versions: [ClusterResource: String] = [:]
-        /// What has to be there before all can be told.
+        /// The resources that must be listed or resumed before a full listing can be reported.
         var awaited: Set<ClusterResource> = []
-        /// What may not be read, and why.
+        /// The resources that cannot be read, with the reason.
         var refused: [ClusterResource: String] = [:]
-        /// Whether all is to be listed, whatever is known.
+        /// Whether to discard the cached state and list everything again.
         var wantsList = true
     }
 
@@ -35,11 +35,11 @@ final class KubernetesCatalog: SharedCatalogSource {
     /// When the latest page of a list arrived, in monotonic milliseconds.
     private let lastPageAt = Mutex<Int64?>(nil)
 
-    /// A watch that ends earlier without any news is no use.
+    /// A watch that ends within this many milliseconds without any event counts as a failure.
     private static let shortestWatch: Int64 = 1_000
-    /// Seconds after which watches end, so that not all of them end at one moment.
+    /// The range of watch timeouts in seconds. They are random so that the watches do not all end together.
     private static let watchSeconds = 300...600
-    /// How often a list is begun anew because the server forgot it before its last page.
+    /// The maximum number of attempts at a list whose continue token expires before the last page.
     private static let listsMax = 5
 
     init(_ choice: KubernetesChoice, clock: RegistryClock, onService: @escaping ServiceObserver) {
@@ -59,7 +59,7 @@ final class KubernetesCatalog: SharedCatalogSource {
 
     var lastListProgress: Int64? { lastPageAt.withLock { $0 } }
 
-    // MARK: Following
+    // MARK: Watching the cluster
 
     func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         let questions = try ClusterQuestions(choice.access, choice.rules)
@@ -73,14 +73,14 @@ final class KubernetesCatalog: SharedCatalogSource {
                 try await group.waitForAll()
             }
         } catch {
-            // Who stops us in the middle wants all to be looked at anew.
+            // The follower cancels this task to get a fresh list.
             if Task.isCancelled { state.withLock { $0.wantsList = true } }
             if let refusal = error as? ClusterQuestions.Refusal { throw questions.fault(refusal, nil) }
             throw error as? CatalogFault ?? CatalogFault("request to \(choice.access.description) failed: \(error)")
         }
     }
 
-    /// Finds out what there is to be followed, unless that is known.
+    /// Determines which resources to watch, unless the previous ones can be resumed.
     private func prepare(_ questions: ClusterQuestions) async throws {
         guard state.withLock({ $0.wantsList }) else { return state.withLock { $0.awaited = Set($0.resources) } }
         let namespaces = choice.namespaces.isEmpty ? [nil] : choice.namespaces.map(Optional.some)
@@ -96,7 +96,7 @@ final class KubernetesCatalog: SharedCatalogSource {
                     kind: .endpoints, group: "\(ClusterResource.slicesGroup)/\(version)", plural: "endpointslices",
                     namespace: resource.namespace)
             }
-            // A role that was made for an older version of Kubernetes lets us read Endpoints alone.
+            // An RBAC role written for an older Kubernetes version may allow Endpoints but not EndpointSlices.
             var takesSlices = try await questions.mayList(slices[0])
             if !takesSlices { takesSlices = try await !questions.mayList(resources[0]) }
             if takesSlices { resources = slices }
@@ -107,7 +107,7 @@ final class KubernetesCatalog: SharedCatalogSource {
         }
     }
 
-    /// Follows objects of one kind until they cannot be followed.
+    /// Lists and watches one resource until an error occurs or the task is cancelled.
     private func follow(
         _ resource: ClusterResource, _ questions: ClusterQuestions,
         _ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void
@@ -132,7 +132,7 @@ final class KubernetesCatalog: SharedCatalogSource {
                     try take(news, of: resource, questions, tell)
                 }
             } catch let refusal as ClusterQuestions.Refusal {
-                // The server is busy, or does not go on from there.
+                // Unless the server is only busy, it cannot resume from this version.
                 if ![429, 503].contains(refusal.status) { state.withLock { $0.wantsList = true } }
                 throw questions.fault(refusal, resource)
             }
@@ -149,7 +149,7 @@ final class KubernetesCatalog: SharedCatalogSource {
         }
     }
 
-    /// False when the server does not let us, and it goes without.
+    /// Lists one resource. Returns false if the resource is optional and is forbidden or missing.
     private func list(
         _ resource: ClusterResource, _ questions: ClusterQuestions,
         _ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void
@@ -170,11 +170,11 @@ final class KubernetesCatalog: SharedCatalogSource {
                 return true
             } catch let refusal as ClusterQuestions.Refusal {
                 attempts += 1
-                // A page came too late: the server has forgotten the list that it belongs to.
+                // The continue token expired, so restart the list.
                 if refusal.status == 410, attempts < Self.listsMax { continue }
                 let fault = questions.fault(refusal, resource)
                 guard [403, 404].contains(refusal.status), resource.kind != .endpoints else {
-                    // What the server had before it may have under another version now.
+                    // The resource may have moved to another API version.
                     if refusal.status == 404 { state.withLock { $0.wantsList = true } }
                     throw fault
                 }
@@ -185,11 +185,11 @@ final class KubernetesCatalog: SharedCatalogSource {
         }
     }
 
-    // MARK: Telling
+    // MARK: Reporting
 
-    /// Objects of this kind are known, or will not be. When that is so of all kinds, all is told.
+    /// Marks `resource` as loaded or unavailable. Reports the full listing once no other resource is pending.
     private func arrive(_ resource: ClusterResource, _ tell: (CatalogNews<Thing>) -> Void) {
-        // Told within the lock, so that no change overtakes the list that it changes.
+        // Report while holding the lock, so that a change cannot overtake the listing that it applies to.
         state.withLock { state in
             guard state.awaited.remove(resource) != nil, state.awaited.isEmpty else { return }
             report(state.picture.services.union(reportedServices.withLock { $0 }), in: state.picture)

@@ -4,7 +4,7 @@ import Logging
 import NIOHTTP1
 import Synchronization
 
-/// Servers of another registry that all have the same. One is followed until it fails, then the next.
+/// The equivalent servers of an external registry. One is used until it fails, and then the next.
 final class RegistryServers: Sendable {
     struct Server: Sendable {
         fileprivate let agent: HTTPAgent
@@ -12,8 +12,8 @@ final class RegistryServers: Sendable {
         fileprivate let credentials: HTTPHeaders
 
         /// - Parameters:
-        ///   - target: path and query, percent-encoded.
-        ///   - wait: how long the server may take before it begins to answer, if it is asked to wait for something.
+        ///   - target: The percent-encoded path and query.
+        ///   - wait: The extra time that the server may take to respond to a blocking query.
         func get(
             _ target: String, _ headers: HTTPHeaders = [:], wait: Duration = .zero
         ) async throws(CatalogFault) -> HTTPReply {
@@ -33,31 +33,31 @@ final class RegistryServers: Sendable {
             return request
         }
 
-        /// - Parameter what: what it does not tell; goes on after its name.
+        /// Returns the error for a failed list request. `what` names the objects, such as "services".
         func refusal(_ reply: HTTPReply, _ what: String) -> CatalogFault {
             let remedy = [401, 403].contains(reply.status) ? "; use credentials with read access" : ""
             return fault("failed to list \(what) (status \(reply.status))\(remedy)")
         }
 
-        /// - Parameter reason: goes on after its name.
+        /// Returns an error whose text is the server's address followed by `reason`.
         func fault(_ reason: String) -> CatalogFault { CatalogFault("\(agent.origin) \(reason)") }
     }
 
     private let servers: [Server]
     private let logger: Logger
-    /// How many have failed.
+    /// The index of the current server, which advances on each failure.
     private let failures = Atomic<Int>(0)
 
     /// - Parameters:
-    ///   - headers: for each request, beside what the addresses have.
-    ///   - questionsMax: connections that are kept.
+    ///   - headers: Sent with every request, in addition to the credentials in `addresses`.
+    ///   - questionsMax: The maximum number of pooled connections per server.
     init(
         _ addresses: RegistryAddresses, headers: HTTPHeaders = [:], bodyMax: Int, questionsMax: Int, logger: Logger
     ) {
         self.logger = logger
         servers = addresses.servers.map { server in
             var settings = HTTPAgent.Settings(keptMax: questionsMax, redirectsMax: 3, bodyMax: bodyMax)
-            // A kept connection saves handshakes as long as questions come in turn.
+            // Pooling connections between polls saves handshakes.
             settings.keptFor = .seconds(60)
             var credentials = server.credentials
             credentials.add(contentsOf: headers)
@@ -67,7 +67,7 @@ final class RegistryServers: Sendable {
         }
     }
 
-    /// Calls `body` with the server that worked last, and when it fails with the others, each once.
+    /// Calls `body` with the current server. If it throws, tries each of the other servers once.
     func follow(_ body: (Server) async throws(CatalogFault) -> Void) async throws(CatalogFault) {
         var reasons: [String] = []
         for left in (0..<servers.count).reversed() {
@@ -75,7 +75,7 @@ final class RegistryServers: Sendable {
             do throws(CatalogFault) {
                 return try await body(servers[number % servers.count])
             } catch {
-                // Who is told to stop has nothing to say of the server.
+                // Cancellation does not mean that the server failed.
                 guard !Task.isCancelled else { throw error }
                 failures.store((number + 1) % servers.count, ordering: .relaxed)
                 if left > 0 { logger.warning("\(error.reason); trying the next server") }
@@ -91,7 +91,7 @@ final class RegistryServers: Sendable {
         return await server.agent.responds(to: server.makeRequest(target), within: timeout)
     }
 
-    /// Waits before the next question.
+    /// Sleeps between requests. Throws if the task is cancelled.
     static func pause(_ time: Duration) async throws(CatalogFault) {
         do {
             try await Task.sleep(for: time)

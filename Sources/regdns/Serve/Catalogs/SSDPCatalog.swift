@@ -4,20 +4,20 @@ import NIOCore
 import RegistryStore
 import Synchronization
 
-/// What devices announce by SSDP on some interfaces, as a source of registrations.
+/// A source that registers the devices that announce themselves by SSDP on the configured interfaces.
 final class SSDPCatalog: CatalogSource {
     enum Thing: Sendable {
         case device(SSDPDevice)
-        /// Devices that the registry knows from before the start may not have been heard yet.
+        /// A placeholder for devices that were registered before startup and may not have announced themselves yet.
         case others
-        /// What the owner should know of the source itself.
+        /// A warning about the source itself.
         case remark(String)
     }
 
     private struct State: Sendable {
         var devices = SSDPDevices()
         var remarks: [String] = []
-        /// When whoever is there has been heard; nil before the first port was open.
+        /// The time by which all present devices should have been discovered, or nil until the first socket is open.
         var completeAt: Int64?
         var isComplete = false
     }
@@ -27,15 +27,16 @@ final class SSDPCatalog: CatalogSource {
     private let clock: RegistryClock
     private let ports: SSDPPorts
     private let state = Mutex(State())
-    /// Wakes who tells of changes. Any number of them are one.
+    /// Wakes the task that reports changes. Multiple wakeups are coalesced.
     private let wakes = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
-    /// Milliseconds between two looks at interfaces, list and time.
+    /// The interval in milliseconds between checks of the interfaces, the URN list and expiry times.
     private static let pause: Int64 = 1_000
-    /// After the start, a new interface or a new list, searches go out at these times in milliseconds, since datagrams
-    /// get lost.
+    /// The times in milliseconds at which searches are sent after startup, a new interface or a new URN list. There are
+    /// several because datagrams can be lost.
     private static let searches: [Int64] = [0, 1_000, 3_000]
-    /// By then all have answered. Where nobody searches, they are waited for as long as they announce themselves.
+    /// How long discovery takes, in milliseconds. Without searches, it is the interval at which devices announce
+    /// themselves.
     private var answerTime: Int64 { choice.search == nil ? 1_800_000 : 8_000 }
 
     init(_ choice: SSDPChoice, _ list: SSDPList, clock: RegistryClock) {
@@ -45,7 +46,7 @@ final class SSDPCatalog: CatalogSource {
         ports = SSDPPorts(choice.interfaces)
     }
 
-    // MARK: Following
+    // MARK: Listening for devices
 
     func follow(_ tell: @escaping @Sendable (CatalogNews<Thing>) -> Void) async throws(CatalogFault) {
         let (news, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -55,7 +56,7 @@ final class SSDPCatalog: CatalogSource {
             group.addTask {
                 for await _ in news {
                     tell(.all(self.things()))
-                    // Many devices that come at once are one list. Cut short when the task is cancelled.
+                    // Combine a burst of announcements into one listing. The sleep only throws on cancellation.
                     try? await Task.sleep(for: .milliseconds(50))
                 }
                 return nil
@@ -68,7 +69,7 @@ final class SSDPCatalog: CatalogSource {
         if let fault { throw fault }
     }
 
-    /// Sees to interfaces, searches, and what falls silent, until the task is cancelled or nothing can be heard.
+    /// Tracks interfaces, sends searches and expires devices, until the task is cancelled or no socket is open.
     private func watch() async -> CatalogFault? {
         var searches: [Int64] = []
         var isFirst = true
@@ -101,7 +102,7 @@ final class SSDPCatalog: CatalogSource {
                 }
             }
             isFirst = false
-            // Cut short when the task is cancelled.
+            // The sleep only throws on cancellation.
             try? await Task.sleep(for: .milliseconds(Self.pause))
         }
         return nil
@@ -133,7 +134,7 @@ final class SSDPCatalog: CatalogSource {
         return things
     }
 
-    // MARK: Meaning
+    // MARK: Converting devices to instances
 
     func read(_ thing: Thing) -> CatalogReading {
         switch thing {

@@ -2,8 +2,8 @@ import Catalogs
 import HTTPServer
 import RegistryStore
 
-/// `/api/v1/sources/ssdp/urns`: which URNs count, in the format of RackHD's `registry.json`, for operators to read and
-/// to change while the server runs.
+/// Serves `/api/v1/sources/ssdp/urns`, where operators read and change the list of accepted URNs at run time. The list
+/// has the format of RackHD's `registry.json`.
 struct SSDPDoor: Sendable {
     static let path = "/api/v1/sources/ssdp/urns"
 
@@ -11,7 +11,7 @@ struct SSDPDoor: Sendable {
     let registry: Registry
     let writer: any RegistryWriter
 
-    /// How often a change is made anew when somebody else was quicker.
+    /// The maximum number of attempts at a change that conflicts with concurrent ones.
     private static let triesMax = 8
     private static let refusal = APIError(
         .badRequest, "Failed to change the URNs", detail: "the body is not a valid URN list")
@@ -64,7 +64,7 @@ struct SSDPDoor: Sendable {
         HTTPAnswer(status: .ok, headers: [.contentType: HTTPAnswer.jsonType], body: .bytes(names.json))
     }
 
-    /// Sets what `body` makes of the list that counts now.
+    /// Applies `body` to the current list and stores the result, retrying on conflicts.
     private func change(_ body: (inout SSDPNames) throws(APIError) -> Void) async throws(APIError) -> HTTPAnswer {
         let (namespace, key) = SSDPList.place
         for _ in 0..<Self.triesMax {

@@ -3,19 +3,19 @@ import RegistryStore
 import Synchronization
 import TextFiles
 
-/// Which URNs count now: those that operators have set for all nodes, else those of this node's file.
+/// The list of accepted URNs: the one that operators set through the HTTP API, or else the one in this node's file.
 ///
-/// The operators' list is an entry of the registry. So it lives as long as the registry does, and other nodes have it.
+/// The operators' list is a registry entry, so it is persisted and replicated like any other.
 final class SSDPList: Sendable {
-    /// Where the operators' list lies.
+    /// The namespace and key of the operators' list.
     static let place = (namespace: Namespace.default.with(.settings), key: Array("ssdp/urns".utf8))
 
     private struct State: Sendable {
         var files = FollowedFiles()
-        /// The last content that could be used.
+        /// The last valid list read from the file.
         var ofFile = SSDPNames()
         var fileFault: String?
-        /// What the registry's entry was read as; nil when it is no list.
+        /// The parsed registry entry, cached by revision. `names` is nil if the entry is invalid.
         var ofRegistry: (revision: Int64, names: SSDPNames?)?
     }
 
@@ -25,9 +25,9 @@ final class SSDPList: Sendable {
     private let registry: Registry?
     private let state = Mutex(State())
 
-    /// Throws when the file is no list: a server that starts and takes nothing from the network helps nobody.
+    /// Throws if the file is not a valid list, because the source would otherwise start and silently discover nothing.
     ///
-    /// - Parameter registry: nil where operators can set nothing.
+    /// - Parameter registry: The registry that holds the operators' list, or nil to use only the file.
     init(file: String?, registry: Registry?) throws(UserError) {
         let isOfRackHD = file == SSDPSettings.ofRackHD
         self.file = isOfRackHD ? nil : file
@@ -58,7 +58,7 @@ final class SSDPList: Sendable {
         }
     }
 
-    /// The list, and what is wrong with it. Reads the file again when it has changed.
+    /// Returns the current list and any problem with it. Reloads the file if it has changed.
     func look() -> (names: SSDPNames, problem: String?) {
         if let file, state.withLock({ $0.files.haveChanged }) { readFile(file) }
         let entry = registry?.entry(namespace: Self.place.namespace, key: Self.place.key)

@@ -2,19 +2,20 @@ import Catalogs
 import NIOCore
 import NIOPosix
 
-/// SSDP over one interface, by IPv4 or IPv6: sockets that hear its groups, and one that searches.
+/// The SSDP sockets for one interface and address family: a listener for each multicast group, and a socket for
+/// searches.
 ///
-/// Those that hear have a group's own address. So they take nothing that is sent to this machine alone, and any number
-/// of programs may use the port beside them.
+/// Listeners bind to the group address. They therefore receive no unicast traffic, and other programs can share the
+/// port.
 final class SSDPPort: Sendable {
-    /// Where it is. Another address of the interface makes another one.
+    /// An interface and one of its addresses. If the address changes, the sockets are reopened.
     struct Place: Hashable, Sendable {
         let name: String
         let index: Int
         let address: SocketAddress
         var isIPv6: Bool { address.protocol == .inet6 }
 
-        /// Of an interface as it is now: by IPv4, and by IPv6. Nil where it has no such address.
+        /// Returns the current IPv4 and IPv6 addresses of the named interface. Each is nil if the interface has none.
         static func all(of name: String, among devices: [NIONetworkDevice]) -> (ipv4: Place?, ipv6: Place?) {
             let devices = devices.filter { $0.name == name }
             func first(_ family: NIOBSDSocket.ProtocolFamily, where isWanted: (SocketAddress) -> Bool) -> Place? {
@@ -27,15 +28,15 @@ final class SSDPPort: Sendable {
         }
     }
 
-    /// UPnP Device Architecture 2.0, section 1 and annex A.
+    /// The multicast groups, from UPnP Device Architecture 2.0, section 1 and annex A.
     private static let groups = (ipv4: ["239.255.255.250"], ipv6: ["ff02::c", "ff05::c"])
     private static let number = 1_900
-    /// Routers that a search passes.
+    /// The multicast hop limit for searches.
     private static let hops = 2
-    /// All devices answer a search at once. The system may give less.
+    /// A large buffer, because all devices respond to a search at about the same time. The kernel may grant less.
     private static let receiveBuffer: ChannelOptions.Types.SocketOption.Value = 2_097_152
     private static let messagesPerRead: UInt = 64
-    /// Seconds within which devices answer, each at a moment of its own.
+    /// The `MX` value of a search: devices respond after a random delay of up to this many seconds.
     static let answerTime = 2
 
     let place: Place
@@ -50,7 +51,7 @@ final class SSDPPort: Sendable {
         self.searcher = searcher
     }
 
-    /// - Parameter hear: gets each datagram, on the event loop.
+    /// - Parameter hear: Called on the event loop with each datagram.
     static func open(
         _ place: Place, on loop: any EventLoop, hear: @escaping @Sendable (ByteBuffer) -> Void
     ) async throws -> SSDPPort {
@@ -77,18 +78,19 @@ final class SSDPPort: Sendable {
     }
 
     func close() async {
-        // A socket that the system has closed already is as good.
+        // An error means that the socket is already closed.
         for channel in listeners + [searcher] { try? await channel.close().get() }
     }
 
-    /// Asks all devices to say what they offer. Some do not answer to versions with dots, so each is asked for all.
+    /// Sends an M-SEARCH to each group. It uses `ssdp:all`, because some devices ignore searches for URNs with dotted
+    /// versions.
     func search() {
         for group in groups {
             let host = place.isIPv6 ? "[\(group.ipAddress ?? "")]" : group.ipAddress ?? ""
             let text =
                 "M-SEARCH * HTTP/1.1\r\nHOST: \(host):\(Self.number)\r\nMAN: \"ssdp:discover\"\r\n"
                 + "MX: \(Self.answerTime)\r\nST: ssdp:all\r\n\r\n"
-            // What is lost is sent again with the next search.
+            // If the datagram is lost, the next search makes up for it.
             searcher.writeAndFlush(
                 AddressedEnvelope(remoteAddress: group, data: searcher.allocator.buffer(string: text)), promise: nil)
         }
@@ -96,7 +98,8 @@ final class SSDPPort: Sendable {
 
     // MARK: Sockets
 
-    /// With the interface, which the group of a link needs (RFC 4007). Nobody is asked: it is no name.
+    /// Returns a group's address, with the zone index that link-local groups need (RFC 4007). `text` is numeric, so
+    /// there is no DNS lookup.
     private static func group(_ text: String, at place: Place) throws -> SocketAddress {
         try .makeAddressResolvingHost(text.hasPrefix("ff02:") ? "\(text)%\(place.name)" : text, port: number)
     }
@@ -121,7 +124,8 @@ final class SSDPPort: Sendable {
             .bind(to: address).get()
     }
 
-    /// Has a socket send to groups over the interface. By IPv4 the address that it has does that already.
+    /// Sets the hop limit and the outgoing multicast interface. For IPv4, the bound address already selects the
+    /// interface.
     private static func aim(_ channel: any Channel, at place: Place) async throws {
         func set(_ level: NIOBSDSocket.OptionLevel, _ name: NIOBSDSocket.Option, _ value: Int) async throws {
             let option = ChannelOptions.Types.SocketOption(level: level, name: name)
@@ -135,7 +139,8 @@ final class SSDPPort: Sendable {
         }
     }
 
-    /// Passes on what came over the interface: the system gives a group's datagrams from all of them.
+    /// Forwards only the datagrams that arrived on one interface, because the kernel delivers a group's datagrams from
+    /// all interfaces.
     private final class Ear: ChannelInboundHandler {
         typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
@@ -152,7 +157,7 @@ final class SSDPPort: Sendable {
             if datagram.metadata?.packetInfo?.interfaceIndex == index { hear(datagram.data) }
         }
 
-        /// What one datagram met, like a host that refuses, says nothing of the others.
+        /// Ignores errors, such as an ICMP port unreachable, because they affect only one datagram.
         func errorCaught(context: ChannelHandlerContext, error: any Error) {}
     }
 }

@@ -2,39 +2,42 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// The ports at all interfaces that are wanted, opened and closed as these come and go. Used by one task.
+/// Opens and closes an `SSDPPort` for each selected interface as interfaces come and go. Must be used from a single
+/// task.
 final class SSDPPorts: Sendable {
-    /// Gets each datagram with the number of its port, on an event loop.
+    /// Called on an event loop with each datagram and the index of the `SSDPPort` that received it.
     typealias Hear = @Sendable (ByteBuffer, Int) -> Void
 
     private struct State: Sendable {
-        /// Each interface has two numbers as long as it is there, for IPv4 and for IPv6. Empty: nobody's.
+        /// The interface names. The one at index `i` uses port index `2i` for IPv4 and `2i + 1` for IPv6. An empty name
+        /// is a free slot.
         var names: [String]
         var open: [Int: SSDPPort] = [:]
-        /// How often each port could not be opened, one time after the other, and why.
+        /// For each port, the number of consecutive failures to open it and the last reason.
         var failures: [Int: (count: Int, reason: String)] = [:]
         var missing: [String] = []
     }
 
-    /// An address of IPv6 cannot be used in its first seconds. So many failures are nothing to tell of.
+    /// The number of failures that go unreported, because a new IPv6 address is unusable for its first few seconds.
     private static let quietFailures = 4
 
     private let wantsAll: Bool
     private let loop = MultiThreadedEventLoopGroup.singleton.next()
     private let state: Mutex<State>
 
-    /// - Parameter names: nil: all interfaces that can do multicast.
+    /// - Parameter names: The interfaces to use, or nil for all that support multicast.
     init(_ names: [String]?) {
         wantsAll = names == nil
         state = Mutex(State(names: names ?? []))
     }
 
-    /// Ports that are wanted by name and not there now. Of all interfaces, those that go may be gone for good.
+    /// The ports of explicitly named interfaces that are not open. Empty when using all interfaces, because one that
+    /// disappears may never return.
     var closed: Set<Int> {
         state.withLock { wantsAll ? [] : Set(0..<$0.names.count * 2).subtracting($0.open.keys) }
     }
 
-    /// What the owner should know.
+    /// Warnings about missing interfaces and ports that repeatedly fail to open.
     var problems: [String] {
         state.withLock { state in
             let lasting = state.failures.filter { $0.value.count > Self.quietFailures }
@@ -42,7 +45,7 @@ final class SSDPPorts: Sendable {
         }
     }
 
-    /// Why nothing can be heard; nil when something can.
+    /// The reason why no port is open, or nil if at least one is.
     var silence: String? {
         state.withLock { state in
             guard state.open.isEmpty else { return nil }
@@ -51,7 +54,7 @@ final class SSDPPorts: Sendable {
         }
     }
 
-    /// Follows the interfaces. Returns whether there is a port now that was not there before.
+    /// Opens and closes ports to match the current interfaces. Returns whether a new port was opened.
     func update(hear: @escaping Hear) async -> Bool {
         let devices = (try? System.enumerateDevices()) ?? []
         var missing: [String] = []
@@ -69,7 +72,7 @@ final class SSDPPorts: Sendable {
         return isNew
     }
 
-    /// Sees that a port is at a place, and at no other one. Returns whether it has come there now.
+    /// Moves port `number` to `place`, or closes it if `place` is nil. Returns whether it was newly opened.
     private func open(_ place: SSDPPort.Place?, as number: Int, _ hear: @escaping Hear) async -> Bool {
         let known = state.withLock { $0.open[number] }
         guard known?.place != place else { return false }

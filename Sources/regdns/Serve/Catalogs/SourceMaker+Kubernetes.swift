@@ -2,14 +2,14 @@ import Catalogs
 import DNSServer
 
 extension SourceMaker {
-    /// How long registrations stay when no node that follows the cluster runs any more.
+    /// How long, in milliseconds, instances stay after the last node that watches the Kubernetes cluster stops.
     private static let clusterLease: Int64 = 600_000
 
     func kubernetes() -> CatalogsPart.Source? {
         guard let kubernetes = settings.kubernetes else { return nil }
         var rules = CatalogRules(
             source: "kubernetes", node: settings.node, scope: .shared(kubernetes.scope), lease: Self.clusterLease)
-        // Watches miss nothing; this finds what a fault of a server would hide.
+        // Watches should miss nothing. An hourly list catches anything that an API server bug would hide.
         rules.relist = 3_600_000
         let catalog = KubernetesCatalog(kubernetes, clock: clock) { [view] service, exists in
             view.setKubernetesService(service.name, namespace: service.namespace, exists: exists)

@@ -2,11 +2,11 @@ import Basics
 import Catalogs
 import NIOHTTP1
 
-/// Other registries.
+/// Creates the sources that mirror external registries.
 extension SourceMaker {
-    /// How long what they list stays in a cluster when no node that follows them runs any more.
+    /// How long, in milliseconds, mirrored instances stay in the cluster after the last node that mirrors them stops.
     private static let registryLease: Int64 = 90_000
-    /// Octets of an answer.
+    /// The maximum size of a response, in bytes.
     private static let replyMax = 256 << 20
 
     func eureka() throws(UserError) -> CatalogsPart.Source? {

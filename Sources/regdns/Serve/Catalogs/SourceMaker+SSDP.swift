@@ -2,15 +2,16 @@ import Basics
 import Catalogs
 
 extension SourceMaker {
-    /// How long a device stays in a cluster when no node that hears it runs any more.
+    /// How long, in milliseconds, a device stays in the cluster after the last node that receives its announcements
+    /// stops.
     private static let ssdpLease: Int64 = 300_000
 
     func ssdp() throws(UserError) -> CatalogsPart.Source? {
         guard let ssdp = settings.ssdp else { return nil }
         var rules = CatalogRules(source: SSDPDevice.source, node: settings.node, lease: Self.ssdpLease)
-        // To look for an interface costs nothing, and its owner waits for it.
+        // Retry quickly: checking for the interface is cheap, and an operator is waiting for it.
         rules.pauses.longest = 2_000
-        // Each list begins with a search.
+        // Each relist starts with a search.
         if let search = ssdp.search { rules.relist = search.wholeMilliseconds }
         let list = try SSDPList(file: ssdp.urns, registry: registry)
         let source = SSDPCatalog(ssdp, list, clock: clock)

@@ -2,22 +2,22 @@ import DNSServer
 import HTTPServer
 import NIOCore
 
-/// A socket that the service manager has opened for this process (`LISTEN_FDS` of sd_listen_fds(3)).
+/// A socket inherited from the service manager through socket activation (`LISTEN_FDS` in sd_listen_fds(3)).
 ///
-/// The manager has it, too, and goes on to: what comes between two runs of the server waits in it. So it is closed here
-/// at the end, and never shut down.
+/// The manager keeps its own copy open, so traffic queues in the socket across restarts. The server must therefore only
+/// close it, and never shut it down.
 struct GivenSocket: Hashable, Sendable {
     let descriptor: Int32
-    /// `FileDescriptorName=` of its unit, or what the manager says without one.
+    /// The unit's `FileDescriptorName=`, or the manager's default name.
     let name: String
-    /// Whether it takes connections; else datagrams.
+    /// Whether it is a stream socket rather than a datagram socket.
     let isStream: Bool
     let endpoint: SocketEndpoint
 
     private static let firstDescriptor: Int32 = 3
     private static let countMax = 256
 
-    /// Those of this process; none when they are for another one.
+    /// Returns the sockets passed to this process, or none if `LISTEN_PID` names another process.
     static func all(_ environment: [String: String], pid: Int32) throws(UserError) -> [GivenSocket] {
         guard let owner = environment["LISTEN_PID"], owner == "\(pid)", let text = environment["LISTEN_FDS"] else {
             return []
@@ -63,7 +63,7 @@ struct GivenSocket: Hashable, Sendable {
         }
     }
 
-    /// How errors and warnings name it.
+    /// A description of the socket for errors and warnings.
     var place: String { Self.place(descriptor, name) + " (\(endpoint), \(isStream ? "stream" : "datagram"))" }
 
     private static func place(_ descriptor: Int32, _ name: String) -> String {
@@ -71,9 +71,9 @@ struct GivenSocket: Hashable, Sendable {
     }
 }
 
-/// What the manager's sockets are for: each kind takes the place of the addresses of a setting.
+/// The inherited sockets, grouped by listener. Each group replaces the addresses in that listener's setting.
 struct GivenSockets: Sendable {
-    /// The name of the setting, and of the sockets.
+    /// A listener. The raw value is both its setting name and its socket name.
     enum Use: String, CaseIterable, Sendable {
         case dns, http, etcd, gossip, metrics
 
@@ -98,9 +98,9 @@ struct GivenSockets: Sendable {
 
     private init() {}
 
-    /// Tells for each what it is for. Those of a setting that somebody has turned off are left alone.
+    /// Assigns each socket to a listener. Sockets for a listener that is explicitly disabled are left unused.
     ///
-    /// - Parameter values: what the settings say without them; then what they say with them.
+    /// - Parameter values: The settings, whose listen addresses are replaced by those of the sockets.
     init(_ sockets: [GivenSocket], _ values: inout SettingValues) throws(UserError) {
         for socket in sockets {
             let use = try Self.use(of: socket, beside: sockets, values)
@@ -143,24 +143,24 @@ struct GivenSockets: Sendable {
         values.replace(name, by: SettingValues.Entry(text: shown, origin: .manager(socket: name)))
     }
 
-    /// In their order, each once.
+    /// Returns the sockets' addresses in order, without duplicates.
     private static func addresses(_ sockets: [GivenSocket]) -> [SocketEndpoint] {
         sockets.reduce(into: []) { if !$0.contains($1.endpoint) { $0.append($1.endpoint) } }
     }
 
-    /// By its name, else by what only one can be.
+    /// Determines a socket's listener from its name, or else from the first rule that matches exactly one listener.
     private static func use(
         of socket: GivenSocket, beside others: [GivenSocket], _ values: SettingValues
     ) throws(UserError) -> Use {
         if let use = Use(rawValue: socket.name) { return use }
         let possible = Use.allCases.filter { socket.isStream || $0.takesDatagrams }
-        // Who has the same address in the settings, or the same port, or the other socket of the same address.
+        // Match on the configured address, then on the configured port, then on a named socket with the same address.
         let tests: [(Use) -> Bool] = [
             { $0.endpoints(values).contains(socket.endpoint) },
             { $0.endpoints(values).contains { $0.port == socket.endpoint.port } },
             { use in others.contains { $0.name == use.rawValue && $0.endpoint == socket.endpoint } },
             { $0 == .dns && socket.endpoint.port == 53 },
-            // Nobody else takes datagrams.
+            // With gossip off, only DNS uses datagrams.
             { $0 == .dns && !socket.isStream && Use.gossip.endpoints(values).isEmpty },
         ]
         for test in tests {
@@ -176,9 +176,9 @@ struct GivenSockets: Sendable {
                 + "or \(names.last ?? "")")
     }
 
-    // MARK: For those who listen
+    // MARK: Sockets by listener
 
-    /// The addresses of a setting that takes connections, with the sockets that are open there already.
+    /// Returns the listen addresses for a TCP listener, with the inherited socket for each address that has one.
     func addresses(_ endpoints: [SocketEndpoint], _ use: Use) -> [ListenAddress] {
         endpoints.flatMap { endpoint in
             let open = (byUse[use] ?? []).filter { $0.isStream && $0.endpoint == endpoint }
@@ -187,7 +187,7 @@ struct GivenSockets: Sendable {
         }
     }
 
-    /// Those of the DNS.
+    /// The inherited DNS sockets.
     var ofDNS: [OpenSocket] {
         (byUse[.dns] ?? []).compactMap { socket in
             socket.endpoint.socketAddress.map {
@@ -196,12 +196,12 @@ struct GivenSockets: Sendable {
         }
     }
 
-    /// That of the gossip for connections, or for datagrams.
+    /// Returns the descriptor of the inherited gossip stream or datagram socket, if there is one.
     func ofGossip(isStream: Bool) -> Int32? { byUse[.gossip]?.first { $0.isStream == isStream }?.descriptor }
 }
 
 extension SocketEndpoint {
-    /// Nil for an address without a port.
+    /// Returns nil unless `address` is an IP address with a port.
     init?(_ address: SocketAddress) {
         guard let host = address.scopedIPAddress, let port = address.port else { return nil }
         self.init(host: host, port: port, isIPv6: address.protocol == .inet6)

@@ -1,18 +1,18 @@
 import Glibc
 import NIOCore
 
-/// System calls for what a service manager hands over: the place of its messages, and sockets that it has opened.
-///
-/// SAFETY: the invariants of this file: every pointer is to a live local or to the octets of a live array, with its
-/// size; no call keeps one. `unsetenv` is called before the server has threads that read the environment.
+/// System calls for the environment variables and file descriptors that a service manager passes to the process.
+/// SAFETY: In this file, every pointer refers to a live local variable or array and is passed with its size, and no
+/// call retains a pointer. `unsetenv` is called before the server starts any thread that reads the environment.
 enum ManagerCalls {
-    /// Takes variables out of the environment, so that no child of this process takes them for its own.
+    /// Removes environment variables, so that child processes do not inherit them.
     static func forget(_ variables: [String]) { for name in variables { _ = unsafe unsetenv(name) } }
 
-    /// No child inherits the descriptor. False: it is not open.
+    /// Sets close-on-exec on a descriptor. Returns false if it is not open.
     static func keepFromChildren(_ descriptor: Int32) -> Bool { fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 }
 
-    /// Device and inode of an open file, as `JOURNAL_STREAM` names one; nil when it is closed.
+    /// Returns the device and inode of an open file in the format of `JOURNAL_STREAM`, or nil if the descriptor is
+    /// closed.
     static func identity(of descriptor: Int32) -> String? {
         var facts = stat()
         guard unsafe fstat(descriptor, &facts) == 0 else { return nil }
@@ -20,16 +20,16 @@ enum ManagerCalls {
     }
 }
 
-/// What a descriptor is that another process has opened.
+/// The type, state and address of an inherited socket.
 struct SocketFacts: Hashable, Sendable {
     let isStream: Bool
     let isDatagram: Bool
-    /// Whether it takes connections, and is not one itself.
+    /// Whether it is a listening socket.
     let isListening: Bool
-    /// Nil when it is no socket of IPv4 or IPv6.
+    /// Nil unless it is an IPv4 or IPv6 socket.
     let address: SocketAddress?
 
-    /// Nil when it is no socket.
+    /// Returns nil if the descriptor is not a socket.
     init?(_ descriptor: Int32) {
         guard let kind = Self.option(SO_TYPE, of: descriptor) else { return nil }
         isStream = kind == Int32(SOCK_STREAM.rawValue)
@@ -64,15 +64,15 @@ struct SocketFacts: Hashable, Sendable {
     }
 }
 
-/// The socket on which a service manager hears of its services: a datagram for each message.
+/// Sends `sd_notify` messages to the service manager, one datagram per message.
 struct NotifySocket: Sendable {
     private let descriptor: Int32
-    /// As the kernel has it: names that are no files begin with a zero octet.
+    /// The address in `sun_path` format, in which abstract names start with a zero byte.
     private let path: [UInt8]
 
-    /// Nil when the place is none of this machine's, or cannot be one.
+    /// Returns nil if `place` is not a valid Unix socket address, or if no socket can be created.
     ///
-    /// - Parameter place: a path, or `@` and a name that is no file.
+    /// - Parameter place: An absolute path, or `@` followed by an abstract name.
     init?(_ place: String) {
         var path = Array(place.utf8)
         guard path.count > 1, path.count < Self.pathMax else { return nil }
@@ -91,9 +91,9 @@ struct NotifySocket: Sendable {
 
     private static let pathMax = 108
 
-    /// Whether the manager has the message.
+    /// Sends a message and returns whether that succeeded.
     ///
-    /// - Parameter waits: for room, two seconds at most, and not only as long as there is some.
+    /// - Parameter waits: Whether to block for up to two seconds if the socket's buffer is full.
     @discardableResult
     func send(_ message: String, waits: Bool) -> Bool {
         var address = sockaddr_un()

@@ -1,7 +1,7 @@
 import HTTPAdmin
 import ServiceLifecycle
 
-/// Keeps the service manager's line about the server up to date, as `systemctl status` shows it.
+/// Updates the status line that the service manager shows, as in `systemctl status`.
 struct ManagerReport: Service, ServerPart {
     let manager: ServiceManager
     let parts: ServerParts
@@ -18,9 +18,10 @@ struct ManagerReport: Service, ServerPart {
         }
     }
 
-    /// What is to be known first: why the server gets no traffic, then what is wrong, then where it listens.
+    /// Returns the most important status: why the server is not ready, or else what is degraded, or else where it
+    /// listens.
     ///
-    /// - Parameter place: empty until the server listens.
+    /// - Parameter place: The listen addresses. Empty until the server is listening.
     static func line(notReady: [String], degradations: [OperationsDoor.Degradation], place: String) -> String {
         func shown(_ reasons: [String]) -> String {
             (reasons.first ?? "") + (reasons.count > 1 ? "; and \(reasons.count - 1) more" : "")

@@ -3,40 +3,40 @@ import FoundationEssentials
 import NIOCore
 import Synchronization
 
-/// The service manager that has started the server, such as systemd: hears from it how it is (`sd_notify`), and has
-/// perhaps opened sockets for it.
+/// The service manager, such as systemd, that started the server. It receives status notifications (`sd_notify`) and
+/// may pass in sockets.
 ///
-/// Without one all of this has no effect. From any thread.
+/// If there is no manager, all methods do nothing. This type is thread-safe.
 final class ServiceManager: Sendable {
-    /// What the manager knows of the server.
+    /// The state last reported to the manager.
     private enum Phase { case starting, ready, reloading, stopping }
 
     private struct State {
         var phase = Phase.starting
         var place = ""
-        /// What it was told last, for people.
+        /// The human-readable status that was last sent.
         var status = ""
-        /// Whether the parts of the server run.
+        /// Whether the server's components have started.
         var runs = false
-        /// Processor time at the last look at a start, in seconds.
+        /// The CPU time in seconds at the last check of startup progress.
         var effort = 0.0
     }
 
-    /// Sockets that it has opened for the server, whatever for.
+    /// All sockets that the manager passed in.
     let sockets: [GivenSocket]
-    /// What its user should know.
+    /// Warnings about the manager's environment variables.
     let warnings: [String]
-    /// Nil: nobody listens.
+    /// Nil if the manager does not accept notifications.
     private let socket: NotifySocket?
-    /// So often it wants to hear that the server lives; nil: never.
+    /// The interval between watchdog notifications, or nil if the watchdog is disabled.
     private let lifeSignPause: TimeAmount?
     private let state = Mutex(State())
 
-    /// How often a start that takes long asks for more time, and how much it gets each time.
+    /// How often a slow startup requests a timeout extension and, below, the length of each extension.
     private static let startPause = TimeAmount.seconds(5)
     private static let startTime = Duration.seconds(30)
 
-    /// Takes what a manager has to say to this process out of its environment.
+    /// Reads the manager's environment variables and removes them from the environment.
     static func takeOver() throws(UserError) -> ServiceManager {
         let environment = ProcessFacts.environment
         ManagerCalls.forget(variables)
@@ -61,14 +61,13 @@ final class ServiceManager: Sendable {
 
     var isThere: Bool { socket != nil }
 
-    // MARK: The life of the server
+    // MARK: Lifecycle notifications
 
-    /// From now on the manager hears in time that the server lives, and gives a long start more time as long as that
-    /// goes on.
+    /// Starts sending watchdog notifications, and extends the startup timeout for as long as startup makes progress.
     ///
     /// - Parameters:
-    ///   - eventLoop: one that never waits for a lock.
-    ///   - isAlive: whether all parts of the server live; waits for nothing.
+    ///   - eventLoop: An event loop that never waits for a lock.
+    ///   - isAlive: Returns whether all components are responsive. It must not block.
     func follow(on eventLoop: any EventLoop, isAlive: @escaping @Sendable () -> Bool) {
         guard isThere else { return }
         if let lifeSignPause {
@@ -84,8 +83,10 @@ final class ServiceManager: Sendable {
         }
     }
 
-    /// Whether a start has done anything since the last look: one that waits for ever for itself is not to go on. The
-    /// parts of the server, once they run, are watched otherwise, and may wait for other nodes.
+    /// Returns whether startup has used CPU time since the last check, so that a deadlocked startup times out.
+    ///
+    /// This is always true once the components are running, because the hang monitor covers them and they may be
+    /// waiting for other nodes.
     private func makesProgress() -> Bool {
         let effort = ProcessMetrics.usage?.processorSeconds ?? 0
         return state.withLock { state in
@@ -98,10 +99,10 @@ final class ServiceManager: Sendable {
         "EXTEND_TIMEOUT_USEC=\(time.wholeMilliseconds * 1_000)"
     }
 
-    /// The parts of the server run, and it waits for them to be ready.
+    /// Records that the components have started and the server is waiting for them to become ready.
     func running() { state.withLock { $0.runs = true } }
 
-    /// The server answers: its start is over.
+    /// Reports that startup is complete and the server is serving.
     func ready(at place: String) {
         let status = ManagerReport.line(notReady: [], degradations: [], place: place)
         let isNews = state.withLock { state in
@@ -114,13 +115,13 @@ final class ServiceManager: Sendable {
         if isNews { send(["READY=1", Self.shown(status)]) }
     }
 
-    /// Where the server listens; empty until it is ready.
+    /// The listen addresses, or an empty string until the server is ready.
     var place: String { state.withLock { $0.place } }
 
-    /// Files and settings are read again. What comes before the start is over is part of it.
+    /// Reports that a reload has begun. A reload during startup counts as part of startup and is not reported.
     func reloading() {
         guard move(from: .ready, to: .reloading) else { return }
-        // The clock of `CLOCK_MONOTONIC`, by which the manager tells this message from those before its order.
+        // This is `CLOCK_MONOTONIC`, which the manager uses to match the message to its reload request.
         let now = NIODeadline.now().uptimeNanoseconds / 1_000
         send(["RELOADING=1", "MONOTONIC_USEC=\(now)", Self.shown("Reloading configuration")])
     }
@@ -130,9 +131,9 @@ final class ServiceManager: Sendable {
         send(["READY=1", Self.shown(state.withLock { $0.status })])
     }
 
-    /// The server was told to stop.
+    /// Reports that shutdown has begun.
     ///
-    /// - Parameter time: how long it may go on until then.
+    /// - Parameter time: The longest that shutdown may take.
     func stopping(within time: Duration) {
         state.withLock { $0.phase = .stopping }
         send(
@@ -142,7 +143,7 @@ final class ServiceManager: Sendable {
             ])
     }
 
-    /// Says how the server is, for people, when that is news.
+    /// Sends a human-readable status if it has changed.
     func tell(_ status: String) {
         let isNews = state.withLock { state in
             guard state.status != status, state.phase == .starting || state.phase == .ready else { return false }

@@ -3,8 +3,10 @@ import Dispatch
 import Synchronization
 import SystemPackage
 
-/// A file of Frame Streams. Once it is full it gets the ending `.1`, in place of the one before, and begins anew, as it
-/// does at each start: a stream has one beginning and one end.
+/// Writes dnstap frames to a Frame Streams file.
+///
+/// The file is rotated to `<path>.1` when it is full and at every startup, because a stream must have exactly one start
+/// frame and one stop frame.
 final class DnstapFile: Sendable {
     private struct State {
         var file: FileDescriptor?
@@ -12,7 +14,7 @@ final class DnstapFile: Sendable {
     }
 
     private let place: BoundedFile
-    /// May wait for a disk or for a reader.
+    /// Runs the writes, which may block on the disk or on a pipe's reader.
     private let queue = DispatchQueue(label: "dnstap")
     private let state = Mutex(State())
 
@@ -43,9 +45,9 @@ final class DnstapFile: Sendable {
         try file.writeAll(DnstapFrames.control(.stop))
     }
 
-    /// Adds frames. What is lost with a disk that fails was a whole file: the next frames begin another one.
+    /// Appends frames. After a write error, the next call starts a new file.
     ///
-    /// - Returns: why they could not be written; nil when they were.
+    /// - Returns: The error message, or nil on success.
     func append(_ frames: [UInt8]) async -> String? {
         await onQueue { [self] state in
             do {
@@ -62,7 +64,7 @@ final class DnstapFile: Sendable {
         }
     }
 
-    /// Writes the stream's end.
+    /// Writes the stop frame and closes the file.
     func end() async { await onQueue { [self] in try? end(&$0) } }
 
     private func onQueue<Result: Sendable>(_ body: @escaping @Sendable (inout State) -> Result) async -> Result {

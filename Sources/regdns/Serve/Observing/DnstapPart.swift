@@ -6,26 +6,27 @@ import Logging
 import ServiceLifecycle
 import Synchronization
 
-/// Tells a collector or a file of every question (`--dnstap`).
+/// Sends every DNS query to a dnstap collector or file (`--dnstap`).
 ///
-/// While the collector is away or slow, questions wait in the rings of `QueryTap`, and what finds no room is left out.
+/// While the collector is unreachable or slow, queries wait in the ring buffers of `QueryTap` and are dropped once
+/// those are full.
 final class DnstapPart: Service, ServerPart {
-    /// Between two looks at what has come: a flood does not fill the rings meanwhile.
+    /// The interval between batches, which is short enough that a flood does not fill the ring buffers.
     private static let pause: Duration = .milliseconds(20)
 
     let tap = QueryTap(.all, of: .messages)
     private let place: DnstapPlace
-    /// Nil when a collector is told.
+    /// Nil if the destination is a collector.
     private let file: DnstapFile?
     private let frames: DnstapFrames
     private let logger: Logger
     private let written = Atomic<Int>(0)
-    /// Those of which nobody knows whether the collector had them before it was lost.
+    /// The number of queries in batches whose write failed. The collector may or may not have received them.
     private let lost = Atomic<Int>(0)
-    /// Why nobody is told now.
+    /// The reason why output is currently failing.
     private let problem = Mutex<String?>("is not connected yet")
 
-    /// Nil when it is off. Fails when the file cannot be written.
+    /// Returns nil if dnstap is disabled. Throws if the file cannot be written.
     init?(_ place: DnstapPlace, node: String, logger: Logger) throws(UserError) {
         switch place {
         case .off: return nil
@@ -42,7 +43,7 @@ final class DnstapPart: Service, ServerPart {
         if let file { await write(to: file) } else { await tellCollector() }
     }
 
-    /// What has come since the last call, as frames.
+    /// Drains the tap and returns its queries encoded as frames.
     private func batch() -> (frames: [UInt8], questions: Int) {
         var octets: [UInt8] = []
         var questions = 0
@@ -53,14 +54,14 @@ final class DnstapPart: Service, ServerPart {
         return (octets, questions)
     }
 
-    /// Waits, or until the server is told to stop.
+    /// Sleeps for `time`, or until graceful shutdown.
     private func rest(_ time: Duration) async {
         await cancelWhenGracefulShutdown { _ = try? await Task.sleep(for: time) }
     }
 
     private var isEnding: Bool { Task.isShuttingDownGracefully || Task.isCancelled }
 
-    /// Keeps why it does not work, and logs it when it is new; nil: it works.
+    /// Records the current problem, or nil for none, and logs it if it has changed.
     private func tell(_ reason: String?) {
         let isNew = problem.withLock { problem in
             defer { problem = reason }
@@ -74,7 +75,7 @@ final class DnstapPart: Service, ServerPart {
         }
     }
 
-    // MARK: A file
+    // MARK: File output
 
     private func write(to file: DnstapFile) async {
         while !isEnding {
@@ -97,7 +98,7 @@ final class DnstapPart: Service, ServerPart {
         }
     }
 
-    // MARK: A collector
+    // MARK: Collector output
 
     private func tellCollector() async {
         var pauses = RetryPauses()
@@ -114,7 +115,7 @@ final class DnstapPart: Service, ServerPart {
         }
     }
 
-    /// Connects, and tells until the connection breaks or the server stops.
+    /// Connects to the collector and sends batches until the connection fails or the server stops.
     private func tellOnce() async throws {
         let connection = try await FrameStreamConnection.open(place)
         defer { connection.close() }
@@ -140,7 +141,7 @@ final class DnstapPart: Service, ServerPart {
         }
     }
 
-    // MARK: For operators
+    // MARK: Status and metrics
 
     var degradations: [OperationsDoor.Degradation] {
         problem.withLock { $0 }.map { [.init(what: "dnstap", why: "\(place) \($0)")] } ?? []

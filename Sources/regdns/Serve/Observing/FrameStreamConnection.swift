@@ -3,18 +3,19 @@ import NIOCore
 import NIOPosix
 import SystemPackage
 
-/// A connection to a reader of Frame Streams: both sides agree on what comes, then the frames follow.
+/// A bidirectional Frame Streams connection to a collector. A handshake agrees on the content type before data frames
+/// are sent.
 struct FrameStreamConnection: Sendable {
     struct Closed: Error {}
 
-    /// How long the reader may take for anything.
+    /// The timeout for connecting, and for each write or reply.
     private static let patience: TimeAmount = .seconds(5)
 
     private let channel: any Channel
     private let accepted: EventLoopFuture<Void>
     private let finished: EventLoopFuture<Void>
 
-    /// Returns when the reader takes frames.
+    /// Connects and returns once the handshake is complete.
     static func open(_ place: DnstapPlace) async throws -> FrameStreamConnection {
         let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(patience)
         let connection: FrameStreamConnection
@@ -47,12 +48,12 @@ struct FrameStreamConnection: Sendable {
 
     var isOpen: Bool { channel.isActive }
 
-    /// Returns when the system has taken all of it.
+    /// Returns once all bytes have been written to the socket.
     func send(_ frames: [UInt8]) async throws {
         try await wait(for: channel.writeAndFlush(ByteBuffer(bytes: frames)))
     }
 
-    /// Tells the reader that nothing more comes, and waits until it has taken all.
+    /// Sends the STOP frame and waits for the collector's FINISH.
     func finish() async throws {
         try await send(DnstapFrames.control(.stop))
         try await wait(for: finished)
@@ -60,14 +61,14 @@ struct FrameStreamConnection: Sendable {
 
     func close() { channel.close(promise: nil) }
 
-    /// A reader that makes us wait for too long is cut off.
+    /// Awaits `future`, and closes the connection if that takes too long.
     private func wait(for future: EventLoopFuture<Void>) async throws {
         let alarm = channel.eventLoop.scheduleTask(in: Self.patience) { [channel] in channel.close(promise: nil) }
         defer { alarm.cancel() }
         try await future.get()
     }
 
-    /// Goes on after the reader's name.
+    /// Describes `error` as a phrase that follows the collector's address.
     static func reason(of error: any Error) -> String {
         switch error {
         case let error as NIOConnectionError:
@@ -81,7 +82,7 @@ struct FrameStreamConnection: Sendable {
     }
 }
 
-/// Reads what the reader of frames answers. Lives on one event loop.
+/// Parses the collector's control frames. Confined to the channel's event loop.
 private final class ReplyReader: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 

@@ -9,21 +9,21 @@ import RegistryStore
 import ServiceLifecycle
 import Synchronization
 
-/// Tells a collector of HTTP requests (`--traces`), some at once, by OTLP over HTTP in its JSON form.
+/// Exports traces of HTTP requests to a collector (`--traces`) in batches, using OTLP/HTTP with JSON encoding.
 ///
-/// No request waits for it. What comes while too many wait is left out.
+/// Requests never wait for the collector. Traces are dropped while the queue is full.
 final class TraceExporter: Service, ServerPart, RequestTracer {
-    /// Requests that wait for the collector, and those that it is told of at once.
+    /// The maximum number of queued requests. `batchMax` limits the number in one export.
     static let waitingMax = 8192
     private static let batchMax = 512
     private static let pause: Duration = .seconds(1)
-    /// How long the collector may take.
+    /// The timeout for one export request.
     private static let patience: Duration = .seconds(10)
 
-    /// What became of a batch.
+    /// The result of exporting a batch.
     private enum Outcome {
         case taken
-        /// It is of no use to send it again.
+        /// A permanent failure, so the batch is not retried.
         case refused(String)
         case notNow(String)
     }
@@ -36,7 +36,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
     private let exported = Atomic<Int>(0)
     private let leftOut = Atomic<Int>(0)
     private let failures = Atomic<Int>(0)
-    /// Why the collector is not told now.
+    /// The reason why exporting is currently failing.
     private let problem = Mutex<String?>(nil)
 
     init(_ choice: TraceChoice, node: String, logger: Logger) {
@@ -67,7 +67,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         return RequestTrace(trace: trace, span: span, parent: nil, state: nil, isSampled: isSampled(trace))
     }
 
-    /// Decides by the random bits of the trace ID, so that other ratio samplers choose the same traces.
+    /// Decides from the random bits of the trace ID, so that other ratio samplers choose the same traces.
     private func isSampled(_ trace: UInt128) -> Bool {
         Double(UInt64(truncatingIfNeeded: trace) >> 11) / Double(UInt64(1) << 53) < choice.sample
     }
@@ -82,7 +82,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         if !isKept { leftOut.add(1, ordering: .relaxed) }
     }
 
-    // MARK: The collector
+    // MARK: Exporting
 
     func run() async throws {
         var pauses = RetryPauses(first: 1_000, longest: 30_000)
@@ -102,7 +102,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
 
     func reload() async { choice.addresses.tls?.reload(logger) }
 
-    /// Tells all that waits; false when the collector does not take it now.
+    /// Exports everything in the queue. Returns false if the collector is temporarily unavailable.
     private func exportAll() async -> Bool {
         while true {
             let batch = waiting.withLock { Array($0.prefix(Self.batchMax)) }
@@ -112,7 +112,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
                 tell(reason)
                 return false
             }
-            // Only this task takes any away.
+            // Only this task removes elements, so the batch is still at the front.
             waiting.withLock { $0.removeFirst(batch.count) }
             if case .refused(let reason) = outcome {
                 leftOut.add(batch.count, ordering: .relaxed)
@@ -142,7 +142,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
             default: return .refused("trace collector \(agent.origin) rejected the spans (status \(reply.status))")
             }
         } catch {
-            // The next one is asked next time.
+            // Try the next collector on the next attempt.
             failures.add(1, ordering: .relaxed)
             return .notNow("\(error.server) \(error.why)")
         }
@@ -157,7 +157,7 @@ final class TraceExporter: Service, ServerPart, RequestTracer {
         if let reason { logger.warning("\(reason)") } else { logger.notice("trace export recovered") }
     }
 
-    // MARK: For operators
+    // MARK: Status and metrics
 
     var degradations: [OperationsDoor.Degradation] {
         problem.withLock { $0 }.map { [.init(what: "traces", why: $0)] } ?? []

@@ -2,12 +2,12 @@ import HTTPServer
 import JSON
 import RegistryStore
 
-/// Requests as OTLP has them in JSON (opentelemetry-proto, trace/v1; ids are hexadecimal there).
+/// Encodes traced requests as OTLP JSON (opentelemetry-proto, trace/v1), in which IDs are hexadecimal.
 struct TraceSpans: Sendable {
-    /// A request that has its answer.
+    /// A completed request.
     struct Request: Sendable {
         let request: TracedRequest
-        /// Nanoseconds since 1970-01-01 UTC.
+        /// The completion time, in nanoseconds since the Unix epoch.
         let end: Int64
 
         init(_ request: TracedRequest, end: Int64) {
@@ -24,7 +24,7 @@ struct TraceSpans: Sendable {
     let service: String
     let node: String
 
-    /// The body of an export.
+    /// Returns the body of an export request.
     func document(_ requests: [Request]) -> JSONValue {
         let resource = attributes([
             ("service.name", .string(service)), ("service.version", .string(Version.number)),
@@ -40,7 +40,7 @@ struct TraceSpans: Sendable {
         ])
     }
 
-    /// That of the request, and one for each thing that it waited for.
+    /// Returns the request's span, and a child span for each operation that it waited for.
     private func spans(_ ended: Request) -> [JSONValue] {
         let (request, trace) = (ended.request, ended.request.trace)
         let start = ended.end - Int64(request.duration / .nanoseconds(1))
@@ -49,7 +49,7 @@ struct TraceSpans: Sendable {
         ]
         if let client = request.client { facts.append(("client.address", .string(client))) }
         if let namespace = request.namespace { facts.append(("regdns.namespace", .string(namespace))) }
-        // By the conventions for servers, what a client does wrong is no error of the span.
+        // By the OpenTelemetry conventions, a 4xx status is not an error for a server span.
         let isFailure = request.status >= 500
         if isFailure { facts.append(("error.type", .string("\(request.status)"))) }
         if let error = request.error { facts.append(("regdns.error", .string(error))) }
@@ -90,8 +90,7 @@ struct TraceSpans: Sendable {
     }
 }
 
-/// Writes through another writer, and notes in the trace of the request how long that took: for the disk of
-/// `--data-dir`, or for the store elsewhere.
+/// Wraps a writer and records in the request's trace how long each call waited for the disk or the external store.
 struct TracedWriter: RegistryWriter {
     let writer: any RegistryWriter
 

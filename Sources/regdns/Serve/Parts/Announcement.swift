@@ -2,13 +2,13 @@ import Logging
 import Persistence
 import ServiceLifecycle
 
-/// Prints the start line when everything listens and the node has something to answer from.
+/// Prints the startup line once all listeners are open and the node is ready to serve.
 struct Announcement: Service, ServerPart {
     private let parts: ServerParts
     private let settings: ServeSettings
     private let manager: ServiceManager
     private let logger: Logger
-    /// Ends when the HTTP listeners are there, which come last.
+    /// Finishes when the HTTP listeners, which open last, are bound.
     private let opening: AsyncStream<Void>
     private let opened: AsyncStream<Void>.Continuation
 
@@ -20,7 +20,7 @@ struct Announcement: Service, ServerPart {
         (opening, opened) = AsyncStream.makeStream()
     }
 
-    /// The HTTP listeners are there.
+    /// Signals that the HTTP listeners are bound.
     func listening() { opened.finish() }
 
     func run() async throws {

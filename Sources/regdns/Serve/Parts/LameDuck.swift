@@ -2,8 +2,9 @@ import Logging
 import ServiceLifecycle
 import Synchronization
 
-/// After the signal to stop: not ready at once, but answering for the lame duck time. It is the last part, hence the
-/// first one to be stopped; the listeners go on until it has ended.
+/// On shutdown, immediately reports the node as not ready but keeps it serving for the lame duck period.
+///
+/// This is the last part added and so the first to stop. The listeners keep running until it has finished.
 final class LameDuck: Service, ServerPart {
     private let time: Mutex<Duration>
     private let readiness: Readiness

@@ -1,23 +1,23 @@
 import Synchronization
 
-/// Whether the server as a whole is starting or stopping, and should get no traffic for that.
+/// Tracks whether the server as a whole is starting or stopping, and so should receive no traffic.
 final class Readiness: Sendable {
     private let reasons: Mutex<[String]>
 
-    /// Not ready for the reason that it is starting.
+    /// Starts in the not-ready state.
     init() { reasons = Mutex([Self.starting]) }
 
-    /// The reason at first.
+    /// The initial reason for not being ready.
     static let starting = "starting"
 
-    /// Why the node is not ready; empty when it is.
+    /// The reasons why the node is not ready. Empty if it is ready.
     var notReady: [String] { reasons.withLock { $0 } }
 
     var isReady: Bool { notReady.isEmpty }
 
-    /// Everything listens. A node that was told to stop in the meantime stays not ready.
+    /// Records that all listeners are open. Has no effect if shutdown has already begun.
     func started() { reasons.withLock { if $0 == [Self.starting] { $0 = [] } } }
 
-    /// The node was told to stop. It never becomes ready again.
+    /// Records that shutdown has begun. The node never becomes ready again.
     func stopping() { reasons.withLock { $0 = ["shutting down"] } }
 }

@@ -2,10 +2,10 @@ import Logging
 import ServiceLifecycle
 import UnixSignals
 
-/// SIGHUP: reads again what can change while the server runs.
+/// Reloads settings and files on SIGHUP.
 struct Reloading: Service, ServerPart {
-    /// Trapped before anything else is done, for the signal ends a process that does not wait for it. What comes before
-    /// the services run waits for them.
+    /// The SIGHUP signals. They are trapped first thing at startup, because the default action terminates the process.
+    /// Signals that arrive before the services run are buffered.
     let signals: UnixSignalsSequence
     let logger: Logger
     let parts: ServerParts
@@ -13,7 +13,7 @@ struct Reloading: Service, ServerPart {
     let manager: ServiceManager
 
     func run() async throws {
-        // Any number of signals that come while files are read are one wish to read them once more.
+        // Signals that arrive during a reload are coalesced into one more reload.
         let (wishes, wish) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in

@@ -3,45 +3,46 @@ import HTTPAdmin
 import HTTPServer
 import ServiceLifecycle
 
-/// A part of the server, as the rest of it sees it. It says what it has to say, and nothing else: all members have
-/// defaults.
+/// A component of the server. Every requirement has a default, so a part implements only those that it needs.
 ///
-/// Whatever is not `async` is asked by pages, from any thread and by several at once, and waits for nothing long.
+/// The synchronous members are called by status endpoints, concurrently and from any thread, and must return quickly.
 protocol ServerPart: Sendable {
-    /// What the part does as long as the server runs; nil when it only answers. A part that is a `Service` is its own.
+    /// The part's background work, or nil if it has none. For a part that is a `Service`, this is the part itself.
     var service: (any Service)? { get }
-    /// What the end of the part may take beyond the time that all requests under way get.
+    /// The time that the part may need to shut down, in addition to the drain time for in-flight requests.
     var endTime: Duration { get }
 
-    /// Why the node should get no traffic yet because of this part; nil when it may have it.
+    /// The reason why this part keeps the node from being ready, or nil if it is ready.
     var notReady: String? { get }
-    /// What hangs or has ended in a way that only a restart is sure to mend. Waits for nothing that may hang.
+    /// Hangs and failures that may need a restart to fix. This must not wait for anything that could hang.
     var notAlive: [String] { get }
-    /// Threads, loops and locks of this part that are watched for hanging.
+    /// The part's threads, event loops and locks that are monitored for hangs.
     var signsOfLife: [LifeSign] { get }
 
-    /// What it runs on, for `/healthz` and `status`.
+    /// Name-value pairs that describe the part's configuration and state, for `/healthz` and `regdns status`.
     var facts: [Fact] { get }
-    /// Numbers for `status`.
+    /// Numeric statistics for `regdns status`.
     var figures: [(name: String, value: Double)] { get }
-    /// What is wrong although the node answers.
+    /// Problems that do not stop the node from serving.
     var degradations: [OperationsDoor.Degradation] { get }
-    /// The sources that it follows, for `/api/v1/sources`.
+    /// The sources that the part runs, for `/api/v1/sources`.
     var catalogs: [OperationsDoor.Catalog] { get }
-    /// What it counts, for `/metrics`.
+    /// Returns the part's metrics for `/metrics`.
     func metrics() -> [MetricFamily]
 
-    /// SIGHUP, after other settings were written: makes ready what follows from them for this part, and returns what
-    /// puts that into force; nil when nothing does. Whatever may fail is done here, so that all parts take the settings
-    /// or none does.
+    /// Prepares to apply settings that changed on SIGHUP.
+    ///
+    /// Everything that can fail must happen here, so that either all parts apply the new settings or none does.
+    ///
+    /// - Returns: The step that applies the change, or nil if it does not affect this part.
     func prepare(_ change: SettingChange) throws(UserError) -> SettingChange.Step?
-    /// SIGHUP: reads its files again. What is broken is logged and changes nothing.
+    /// Reloads the part's files on SIGHUP. An invalid file is logged and changes nothing.
     func reload() async
-    /// Puts where it listens into the start line.
+    /// Adds the part's listen addresses to the startup line.
     func add(to line: inout StartLine)
 }
 
-/// One line of what a server says of itself.
+/// A name-value pair in the server's status.
 typealias Fact = (name: String, value: String)
 
 extension ServerPart {

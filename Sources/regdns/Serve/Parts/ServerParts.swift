@@ -6,30 +6,30 @@ import ServiceLifecycle
 import Synchronization
 import UnixSignals
 
-/// All parts of the server, in the order of the start: each ends when those added after it have ended.
+/// Runs all parts of the server and aggregates their status and metrics.
 ///
-/// Whoever asks how the server is asks here, and the answer is put together from all parts.
+/// Parts start in the order in which they were added and stop in reverse order.
 final class ServerParts: Sendable {
     /// Whether the server as a whole is starting or stopping.
     let readiness = Readiness()
     private let parts = Mutex<[any ServerPart]>([])
 
-    /// Adds a part at the end; nil, for one that the settings leave out, adds nothing.
+    /// Appends a part. Passing nil, for a part that is disabled, does nothing.
     func add(_ part: (any ServerPart)?) {
         if let part { parts.withLock { $0.append(part) } }
     }
 
     private var all: [any ServerPart] { parts.withLock { $0 } }
 
-    // MARK: The run
+    // MARK: Running
 
-    /// Runs the parts until the server is told to stop, or one fails: then the others end as well.
+    /// Runs the parts until a shutdown signal arrives or one of them fails, which stops the others.
     ///
     /// - Parameters:
-    ///   - signals: those that tell it to stop.
-    ///   - drainTime: how long requests under way may take at the end.
-    ///   - whenStopping: called when the end begins, before any part is told, with the time that it may take. What is
-    ///     left of the parts then is cancelled.
+    ///   - signals: The signals that trigger graceful shutdown.
+    ///   - drainTime: How long in-flight requests may take to finish.
+    ///   - whenStopping: Called with the shutdown timeout before any part is stopped. Parts that are still running
+    ///     after the timeout are cancelled.
     func run(
         until signals: [UnixSignal], drainTime: Duration, logger: Logger,
         whenStopping: @escaping @Sendable (Duration) -> Void = { _ in }
@@ -37,7 +37,7 @@ final class ServerParts: Sendable {
         let parts = all
         let (ends, end) = AsyncStream<Duration>.makeStream()
         let first = FirstToEnd {
-            // Settings may have changed it since the start.
+            // Computed at shutdown, because a reload may have changed it.
             let time = parts.map(\.endTime).reduce(drainTime, +)
             whenStopping(time)
             end.yield(time)
@@ -55,7 +55,7 @@ final class ServerParts: Sendable {
                 for await time in ends { return (try? await Task.sleep(for: time)) != nil }
                 return false
             }
-            // Whichever comes first, the end of the parts or that of their time, ends the other.
+            // Race the parts against the shutdown timeout, and cancel the loser.
             let isLate = try await tasks.next() ?? false
             tasks.cancelAll()
             do {
@@ -66,8 +66,8 @@ final class ServerParts: Sendable {
         }
     }
 
-    /// A service that says its name at once. The group asks all of them at the start, and would have Swift look for how
-    /// each can be printed.
+    /// Gives a service a cheap description. `ServiceGroup` describes every service at startup, which would otherwise
+    /// need slow protocol conformance lookups.
     private struct NamedService: Service, CustomStringConvertible {
         let service: any Service
 
@@ -76,18 +76,18 @@ final class ServerParts: Sendable {
         func run() async throws { try await service.run() }
     }
 
-    /// The last service, which is told of the end before all others.
+    /// The last service in the group, and so the first to be notified of shutdown.
     private struct FirstToEnd: Service {
         let tell: @Sendable () -> Void
 
         func run() async throws {
-            // Where the server ends by a failure nobody is told.
+            // Skip the callback if the server is stopping because of a failure.
             guard (try? await gracefulShutdown()) != nil else { return }
             tell()
         }
     }
 
-    /// Returns when all parts are ready, or the task is cancelled. Says why it has to wait.
+    /// Returns when all parts are ready or the task is cancelled, and logs the reason for each wait.
     func waitUntilReady(_ logger: Logger) async {
         for part in all {
             guard let reason = part.notReady else { continue }
@@ -96,13 +96,13 @@ final class ServerParts: Sendable {
         }
     }
 
-    /// Has all parts take other settings, or none when one of them cannot.
+    /// Applies new settings to all parts, or to none if any part rejects them.
     func take(_ change: SettingChange) throws(UserError) {
         var steps: [SettingChange.Step] = []
         for part in all {
             if let step = try part.prepare(change) { steps.append(step) }
         }
-        // A setting that nobody follows would seem to be in force.
+        // A changed setting that no part handles would wrongly appear to be in effect.
         if let name = change.left.first {
             throw UserError(
                 what: "--\(name)", why: "cannot be changed while the server is running", remedy: "restart the server")
@@ -110,19 +110,19 @@ final class ServerParts: Sendable {
         for step in steps { step() }
     }
 
-    /// SIGHUP. No part waits for another one's files.
+    /// Reloads the files of all parts concurrently.
     func reload() async {
         await withDiscardingTaskGroup { group in
             for part in all { group.addTask { await part.reload() } }
         }
     }
 
-    // MARK: What the server says of itself
+    // MARK: Status and metrics
 
-    /// Why the node should get no traffic; empty when it may have it.
+    /// The reasons why the node should receive no traffic. Empty if it is ready.
     var notReady: [String] { readiness.notReady + all.compactMap(\.notReady) + notAlive }
 
-    /// What only a restart is sure to mend. Waits for nothing that may hang.
+    /// Hangs and failures that may need a restart to fix. This never waits for anything that could hang.
     var notAlive: [String] { all.flatMap(\.notAlive) }
 
     var signsOfLife: [LifeSign] { all.flatMap(\.signsOfLife) }
@@ -135,12 +135,12 @@ final class ServerParts: Sendable {
         ProcessMetrics.families(notReady: notReady) + ReleasedOrder.metrics.sort(all).flatMap { $0.metrics() }
     }
 
-    /// Fills in where the parts listen.
+    /// Adds the listen addresses of all parts to `line`.
     func complete(_ line: inout StartLine) {
         for part in all { part.add(to: &line) }
     }
 
-    /// The same for the pages of the HTTP port.
+    /// Returns closures that supply the aggregated status to the HTTP endpoints.
     func providers(warnings: @escaping @Sendable () -> [String]) -> OperationsDoor.Providers {
         var providers = OperationsDoor.Providers()
         providers.notReady = { self.notReady }
@@ -155,9 +155,10 @@ final class ServerParts: Sendable {
     }
 }
 
-/// The order in which parts stand in outputs that programs read, and which is not that of the start.
+/// The order of parts in machine-readable output, which is kept stable across releases and differs from the startup
+/// order.
 ///
-/// A part that is not named here follows the others, in the order of the start.
+/// Parts that are not listed come last, in startup order.
 struct ReleasedOrder {
     private let places: [ObjectIdentifier: Int]
 

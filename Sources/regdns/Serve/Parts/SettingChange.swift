@@ -1,14 +1,14 @@
 import Synchronization
 
-/// Other settings that the server is to run with from now on.
+/// New settings to be applied while the server runs.
 final class SettingChange: Sendable {
-    /// All of them. Those that need a restart are as they were.
+    /// The complete settings. Those that require a restart keep their old values.
     let settings: ServeSettings
-    /// Names of those that are different.
+    /// The names of the settings that changed.
     let names: Set<String>
     private let taken = Mutex<Set<String>>([])
 
-    /// What puts a part's settings into force. It cannot fail: all parts take the new ones, or none does.
+    /// Applies the new settings to one part. It cannot fail, so that either all parts apply them or none does.
     typealias Step = @Sendable () -> Void
 
     init(_ settings: ServeSettings, names: Set<String>) {
@@ -16,12 +16,12 @@ final class SettingChange: Sendable {
         self.names = names
     }
 
-    /// Whether one of these is different; says as well that the caller follows them.
+    /// Returns whether any of `specs` changed, and marks them as handled by the caller.
     func concerns(_ specs: SettingSpec...) -> Bool {
         taken.withLock { $0.formUnion(specs.map(\.name)) }
         return specs.contains { names.contains($0.name) }
     }
 
-    /// Those that are different and that no part follows.
+    /// The changed settings that no part handles.
     var left: [String] { names.subtracting(taken.withLock { $0 }).sorted() }
 }

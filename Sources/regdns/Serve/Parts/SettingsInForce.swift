@@ -3,16 +3,18 @@ import HTTPAdmin
 import Logging
 import Synchronization
 
-/// The settings that the server runs with. At SIGHUP they are read again: what can change while the server runs does so
-/// at once, all of it or nothing, and the rest is named, for it waits for a restart.
+/// The settings that the server currently runs with.
+///
+/// On SIGHUP they are read again. Changes to reloadable settings are applied together or not at all, and the others are
+/// reported as requiring a restart.
 final class SettingsInForce: ServerPart {
     typealias Settings = (values: SettingValues, settings: ServeSettings)
 
     private struct State {
         var now: Settings
-        /// Names of those that the file has changed and that need a restart.
+        /// The names of the changed settings that require a restart.
         var waiting: [String] = []
-        /// Why what is written now is not in force.
+        /// The error that prevented the last reload.
         var problem: UserError?
     }
 
@@ -22,8 +24,8 @@ final class SettingsInForce: ServerPart {
     private let read: @Sendable () async throws(UserError) -> Settings?
     private let state: Mutex<State>
 
-    /// - Parameter read: reads all settings as the start did, from the same flags and variables; nil when there is
-    ///   nothing beside these.
+    /// - Parameter read: Reads all settings as at startup, with the same flags and variables. It returns nil if those
+    ///   are the only sources, so that nothing can have changed.
     init(
         _ settings: Settings, parts: ServerParts, logs: LogFactory, logger: Logger,
         read: @escaping @Sendable () async throws(UserError) -> Settings?
@@ -35,10 +37,10 @@ final class SettingsInForce: ServerPart {
         state = Mutex(State(now: settings))
     }
 
-    /// What the log and `status` must say of them.
+    /// Warnings about the settings, for the log and `regdns status`.
     var warnings: [String] { state.withLock { $0.now.settings.warnings } }
 
-    /// SIGHUP. One call at a time.
+    /// Reloads the settings. Calls must not overlap.
     func readAgain() async {
         do throws(UserError) {
             guard let new = try await read() else { return }
@@ -80,11 +82,11 @@ final class SettingsInForce: ServerPart {
         for warning in settings.warnings where !old.settings.warnings.contains(warning) { logger.warning("\(warning)") }
     }
 
-    /// Those that can change now, and those that need a restart.
+    /// Splits changed settings into those that can be applied now and those that require a restart.
     private static func sort(
         _ changed: [SettingSpec], _ old: ServeSettings, _ new: ServeSettings
     ) -> (ready: [SettingSpec], waiting: [SettingSpec]) {
-        // Where everybody could ask until now, or from now on can, other names are there.
+        // Adding or removing a namespace's client restriction changes which names exist, so it requires a restart.
         let isOfSameShape = old.tenants.areGuarded == new.tenants.areGuarded
         func isReady(_ spec: SettingSpec) -> Bool {
             spec.isReloadable && (isOfSameShape || spec.name != RegistrySettings.namespaceClients.spec.name)
@@ -107,7 +109,7 @@ final class SettingsInForce: ServerPart {
             ])
     }
 
-    // MARK: As a part of the server
+    // MARK: ServerPart
 
     func prepare(_ change: SettingChange) -> SettingChange.Step? {
         guard change.concerns(OperationSettings.logLevel.spec, OperationSettings.logFormat.spec) else { return nil }
@@ -127,6 +129,6 @@ final class SettingsInForce: ServerPart {
 }
 
 extension TenantSettings {
-    /// For each namespace in the DNS, whether only some clients may ask for its names.
+    /// For each namespace served over DNS, whether only certain clients may query it.
     var areGuarded: [Bool] { ([own] + others).map { !$0.clients.isEmpty } }
 }

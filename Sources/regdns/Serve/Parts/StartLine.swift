@@ -1,13 +1,13 @@
 import DNSWire
 
-/// The line that says where the server listens, when it does. Each part adds its own place.
+/// The line printed at startup that lists the listen addresses. Each part adds its own.
 struct StartLine: Hashable, Sendable, CustomStringConvertible {
     var dns: [String] = []
     var http: [String] = []
     var etcd: [String] = []
-    /// Nil while there is no cluster.
+    /// Nil for a standalone node.
     var gossip: String?
-    /// Empty without `--metrics`; the line says nothing of it then.
+    /// Empty without `--metrics`, in which case the line omits it.
     var metrics: [String] = []
     let node: String
     let domain: String
@@ -24,12 +24,12 @@ struct StartLine: Hashable, Sendable, CustomStringConvertible {
             + (metrics.isEmpty ? "" : " metrics=\(Self.shown(metrics))")
     }
 
-    /// The listeners that every server has or could have.
+    /// The DNS, HTTP, etcd and gossip addresses, which are always shown.
     var places: String {
         "dns=\(Self.shown(dns)) http=\(Self.shown(http)) etcd=\(Self.shown(etcd)) gossip=\(gossip ?? "off")"
     }
 
-    /// Listeners as people read them.
+    /// Formats a list of addresses, or "off" if it is empty.
     static func shown(_ addresses: [String]) -> String {
         addresses.isEmpty ? "off" : addresses.joined(separator: ",")
     }
